@@ -169,7 +169,7 @@ test-gains: $(INSTALLED) ## the gain that Bayplan claims, against simulated runs
 	$(BIN)/python -m evaluation.gains $(ARGS)
 
 .PHONY: test-differential
-test-differential: $(INSTALLED) ## 500 simulated drains and other evictions, each without and with Bayplan (6 processor minutes; ARGS=--help)
+test-differential: $(INSTALLED) ## 500 simulated drains and other evictions, each without and with Bayplan (11 processor minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.differential $(ARGS)
 
 .PHONY: test-spread

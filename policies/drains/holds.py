@@ -82,8 +82,7 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     is_replaced = _is_replaced(hold, pod, state)
     reason = None if is_replaced else next(_reasons_to_pass(hold, pod, state), None)
     keeps_starting = reason is not None and reason[0] is PassCause.DEADLINE and _is_still_starting(hold, pod, context)
-    goes_on = is_still_wanted(hold, context) and (reason is None or keeps_starting)
-    if hold.is_silent(context.now) and not goes_on:
+    if _is_abandoned(hold, context, is_under_way=reason is None or keeps_starting):
         cause, message = reason or (None, _SILENT)
         return in_phase(hold, HoldPhase.GIVING_BACK if ours else HoldPhase.CANCELLED, context.now, message, cause)
     if reason is None:
@@ -225,6 +224,13 @@ def expired_holds(holds: Collection[EvictionHold], *, now: float) -> list[Evicti
 
 def _workload(hold: EvictionHold, context: EvictionContext) -> Workload | None:
     return None if hold.workload is None else context.cluster.workloads.get(hold.workload)
+
+
+def _is_abandoned(hold: EvictionHold, context: EvictionContext, *, is_under_way: bool) -> bool:
+    """Return whether a hold ends with its pod in place. Silence alone ends no move that is under way."""
+    if is_still_wanted(hold, context):
+        return hold.is_silent(context.now) and not is_under_way
+    return context.now - hold.last_request_at >= hold.retries_within
 
 
 def _is_replaced(hold: EvictionHold, pod: Pod, state: HoldState) -> bool:

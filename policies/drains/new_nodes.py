@@ -29,8 +29,8 @@ def why_no_node_comes(pod: Pod, drainer: Drainer, settings: Drains, *, is_growin
 def why_room_stays_short(
     drainer: Drainer, settings: Drains, *, noticed: bool, is_growing: Callable[[], bool]
 ) -> str | None:
-    """Return why no node will be added before a drain's holds end, or None. An autoscaler's own drain brings room."""
-    brief = drainer is Drainer.UNKNOWN or (noticed and drainer is not Drainer.KARPENTER)
+    """Return why no node will be added before a drain's holds end, or None."""
+    brief = noticed or drainer in {Drainer.UNKNOWN, Drainer.CLUSTER_AUTOSCALER}
     if brief and not settings.wait_for_nodes:
         return "this drain cannot wait for a new node"
     return _why_size_is_fixed(drainer, settings, is_growing=is_growing)

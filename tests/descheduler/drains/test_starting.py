@@ -23,7 +23,7 @@ def detach(server, clock):
     def run(*, leads=lambda: True, **metadata):
         server.put(raw_pod(labels=POD.labels, patch={"metadata": metadata}))
         starter = SurgeStarter(server, clock=clock, namespace="bayplan-system", leads=leads)
-        return starter.detach(make_hold(deadline=NOW + 50), POD, has_pdb=False)
+        return starter.detach(make_hold(deadline=NOW + 50), POD)
 
     return run
 

@@ -13,9 +13,11 @@ def test_held_drain_of_another_policy_is_finished_or_rolled_back(cancelled):
     with closing(site.cluster):
         before = site.start().names()
         first_hash = site.policy.current.hash
-        drain = site.drain(timeout=1) if cancelled else site.drain()
+        drain = site.drain()
         site.run(3)
         assert len(site.detached()) == 1
+        if cancelled:
+            drain.uncordon()
 
         site.kill_leader()
         site.kill_webhooks()

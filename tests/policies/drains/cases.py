@@ -12,6 +12,7 @@ from policies.values.controls import Controls, Pause
 from policies.values.drains import EvictionHold, HoldPhase, mark_of
 from policies.values.pods import Constraints, PodTerm
 from policies.values.surges import TEMPLATE_HASH, Detachment, Strategy
+from policies.values.templates import PodTemplate
 from simulator.kube.objects import merged
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.feasibility.places import labelled
@@ -101,6 +102,10 @@ OBSERVING = {"policy": {"enforce": []}}
 BLIND = {"cluster": {"unreadable": {"pods": "timeout"}}}
 EXCLUDED = {"policy": {"scope": {"namespaces": {"exclude": ["default"]}}}}
 RECREATE = {"workload": {"strategy": Strategy(recreate=True)}}
+PROBED = {
+    "cluster": {"templates": {POD.owner.uid: PodTemplate(controller_uid=POD.owner.uid, labels=POD.labels, probed=True)}}
+}
+SETTLES = {"workload": {"strategy": Strategy(min_ready_seconds=5)}}
 TWO = {"workload": {"wanted": 2}, "others": [SIBLING]}
 REFUSING = {"pdbs": [make_pdb()]}
 SHORT = {"pdbs": [make_pdb(healthy=1, desired_healthy=2)]}

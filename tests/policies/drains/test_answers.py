@@ -15,8 +15,10 @@ from tests.policies.drains.cases import (
     OBSERVING,
     PAUSED,
     POD,
+    PROBED,
     RECREATE,
     REFUSING,
+    SETTLES,
     SHORT,
     SIBLING,
     TWO,
@@ -41,12 +43,14 @@ RETRY = "waiting: a replacement starts first; retry, for at most"
 UNDO = "waiting: the workload's other surges are being undone first"
 DETACHED = replace(SIBLING, detached=replace(MARKS["detached"], move=mark_of(SIBLING.uid, namespace="bayplan-system")))
 KUBECTL = {"cordoned_by": "kubectl"}
-ANSIBLE = {"cordoned_by": "OpenAPI-Generator", "asks_like_ansible": True}
-IMPATIENT = {"is_known_impatient": True}
+SCRIPT = {"around": {"cordoned_by": "janitor"}}
+ANSIBLE = {"request": {"has_options": False}}
+KURED = {"request": {"caller": "system:serviceaccount:ops:kured"}, "around": {"cordoned_by": "kured"}}
+LISTED = {"policy": {"drains": {"patientCallers": ["ops"]}}}
+TIMED_OUT = {"hold": CANCELLED | {"cause": PassCause.DEADLINE, "age": 900, "silent": 800}}
 CROWDED = {"is_short_of_room": True}
 FIXED_SIZE = {"is_growing": False}
 LAST_NODE = FIXED_SIZE | {"has_open_node": False}
-STOPPED = {"holds_on": [make_hold()], "has_unasked_pod": True}
 SPOT = {"node": {"labels": {"karpenter.sh/capacity-type": "spot"}}}
 OWN_ACCOUNT = {"request": {"caller": "system:serviceaccount:default:web"}}
 
@@ -67,36 +71,37 @@ HELD = {
     "undo under way": (surging(replacement(30), phase=HoldPhase.GIVING_BACK), "waiting: its surge is being undone"),
     "PDB never allows": (surging(replacement(30)) | NEVER, "veto: PDB default/web never allows"),
     "PDB never allows, late and paused": (surging(age=90) | NEVER | PAUSED, "veto"),
-    "asked once, but a PDB refuses too": ({"hold": ASKED_ONCE} | REFUSING, FIRST),
     "sibling Ready only since the hold": (surging(replacement(5), age=5, replicas=3) | WANTS_THREE, "waiting"),
     "notice, but a PDB refuses too": ({"hold": {"release_by": NOW}} | REFUSING, RETRY),
     "notice, with time left": ({"hold": {"release_by": NOW + 7}}, f"{RETRY} 7 s more"),
-    "impatient, but a PDB refuses too": ({"hold": {"impatient": True}} | REFUSING, RETRY),
-    "another caller was impatient": ({"hold": {"impatient": True, "caller": "other"}}, RETRY),
     "a sibling is detached": (surging(DETACHED, age=109), UNDO),
     "a PDB would let both detached pods go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(2)]}, UNDO),
     "overdue undo on an open node": (surging(DETACHED, age=110) | LISTED_ON_OPEN_NODE, UNDO),
-    "known drainer asked once": ({"hold": ASKED_ONCE | {"drainer": Drainer.KUBECTL}}, FIRST),
-    "short of room, but a node may come": ({"around": KUBECTL | CROWDED}, FIRST),
+    "short of room, but a node may come": ({"around": CROWDED}, FIRST),
     "no node comes, but there is room": ({"around": FIXED_SIZE}, FIRST),
     "last node, but another may come": ({"around": {"has_open_node": False}}, FIRST),
     "last node, but a PDB refuses too": ({"around": LAST_NODE} | REFUSING, FIRST),
     "last node, but the replacement is bound": (surging(replacement()) | {"around": LAST_NODE}, "waiting"),
     "listed caller on an open node": (LISTED_ON_OPEN_NODE, FIRST),
     "add-on": (add_on(), FIRST),
-    "add-on that never preempts": (add_on(preempts=False) | {"around": KUBECTL | CROWDED}, FIRST),
+    "add-on that never preempts": (add_on(preempts=False) | {"around": CROWDED}, FIRST),
     "application that is named like its drainer": (OWN_ACCOUNT, FIRST),
     "a sibling serves, but all must": (TWO | {"policy": {"drains": {"fullCapacity": True}}}, FIRST),
     "a sibling serves, but a PDB refuses": (TWO | REFUSING, FIRST),
-    "known drainer asks like Ansible": ({"hold": {"drainer": Drainer.KUBECTL}, "around": ANSIBLE}, RETRY),
-    "patient caller asks like Ansible": (
-        {"hold": {}, "around": ANSIBLE, "policy": {"drains": {"patientCallers": ["ops"]}}},
-        RETRY,
+    "patient caller asks like Ansible": (ANSIBLE | LISTED, FIRST),
+    "patient caller, within one deadline of its first pod": (
+        LISTED | {"around": {"first_refused_at": NOW - 299}},
+        FIRST,
     ),
-    "once impatient, joins with kubectl": ({"hold": {"caller": "other"}, "around": IMPATIENT | KUBECTL}, RETRY),
-    "impatient during an undo": (surging(impatient=True, phase=HoldPhase.GIVING_BACK), "waiting"),
-    "impatient beside a detached sibling": (surging(DETACHED, impatient=True), "waiting"),
-    "advice for an unknown caller": ({}, f"{FIRST} (if you cannot, set drains.exemptCallers"),
+    "kubectl, long after its first pod": ({"around": {"first_refused_at": NOW - 900}}, FIRST),
+    "the last drain was withdrawn": ({"hold": ASKED_ONCE, "around": {"closed_at": NOW - 1000}}, FIRST),
+    "timed out before the node was closed anew": (TIMED_OUT, FIRST),
+    "timed out, but a PDB refuses too": (TIMED_OUT | REFUSING | {"around": {"closed_at": NOW - 1000}}, FIRST),
+    "a script, in place of a PDB during an undo": (surging(phase=HoldPhase.GIVING_BACK) | SCRIPT | REFUSING, "waiting"),
+    "available only after minReadySeconds": (
+        surging(replacement(4)) | PROBED | SETTLES,
+        "waiting: its replacement new",
+    ),
 }
 PASSED = {
     "opts out": ({"request": {"opts_out": True}}, "own"),
@@ -119,11 +124,6 @@ PASSED = {
     "second caller gets the short deadline": ({"hold": PATIENT | {"caller": "other"}}, "deadline"),
     "replaced": (surging(replacement(30)), "replaced"),
     "whole without the pod": (surging(SIBLING), "replaced"),
-    "asked once": ({"hold": ASKED_ONCE}, "no-retries: ops did not wait"),
-    "asked once on an open node, and a PDB refuses": (
-        {"hold": ASKED_ONCE} | REFUSING | LISTED_ON_OPEN_NODE,
-        "no-retries",
-    ),
     "sibling Ready before the hold": (
         surging(replacement(6, name="web-1"), age=5, replicas=3) | WANTS_THREE,
         "not-needed: web-1",
@@ -134,31 +134,43 @@ PASSED = {
         {"request": {"caller": "termination-handler", "grace_seconds": 90}},
         "notice",
     ),
-    "noted as impatient": ({"hold": {"impatient": True}}, "no-retries"),
     "known drainer, beside a detached sibling": (surging(DETACHED, age=90, drainer=Drainer.KUBECTL), "deadline"),
     "Ready replacement, beside a detached sibling": (surging(DETACHED, replacement(1), age=90), "deadline"),
     "a PDB lets one detached pod go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(1)]}, "deadline"),
     "no undo under a notice": (surging(DETACHED, age=90, release_by=NOW + 5), "deadline"),
     "the sibling's undo is overdue": (surging(DETACHED, age=110), "deadline"),
-    "gave up three times": ({"hold": CANCELLED | {"attempt": 3}}, "no-retries"),
     "exempt": ({"policy": {"drains": {"exemptCallers": ["ops"]}}}, "exempt: ops is in drains.exemptCallers"),
     "open node": ({"node": {"cordoned": False}}, "no-drain"),
     "node was just deleted": ({"around": {"node": None}}, "no-drain"),
     "add-on of a listed caller on an open node": (merged(add_on(), LISTED_ON_OPEN_NODE), "no-drain"),
     "add-on that runs its drainer": (add_on() | OWN_ACCOUNT, "not-held: the pod seems to be the drainer's own"),
-    "add-on that would preempt": (add_on() | {"around": KUBECTL | CROWDED}, "no-room: the other nodes may lack"),
-    "short of room in a brief drain": ({"around": CROWDED}, "no-room: the other nodes have room for only some"),
-    "short of room for good": ({"around": KUBECTL | CROWDED | FIXED_SIZE}, "no-room"),
-    "short of room under a notice": (SPOT | {"around": KUBECTL | CROWDED}, "no-room"),
+    "add-on that would preempt": (add_on() | {"around": CROWDED}, "no-room: the other nodes may lack"),
+    "short of room in a brief drain": (
+        merged(KURED, {"around": CROWDED}),
+        "no-room: the other nodes have room for only some",
+    ),
+    "short of room for good": ({"around": CROWDED | FIXED_SIZE}, "no-room"),
+    "short of room under a notice": (SPOT | {"around": CROWDED}, "no-room"),
     "last node": ({"around": LAST_NODE}, "no-room: no other node takes pods, and no node autoscaler"),
     "last node by now": ({"hold": {}, "around": LAST_NODE}, "no-room"),
     "last node, and the replacement is Pending": (surging(replacement(node=None)) | {"around": LAST_NODE}, "no-room"),
     "a sibling has just become Ready": ({"others": [replacement(0)]}, "not-needed: new keeps serving on n2"),
     "a sibling serves on the last node": (TWO | {"hold": {}, "around": LAST_NODE}, "not-needed"),
-    "known as impatient": ({"around": IMPATIENT}, "no-retries: ops did not wait for an earlier"),
-    "known as impatient, joins": ({"hold": {"caller": "other"}, "around": IMPATIENT}, "no-retries"),
-    "turns out to be Ansible": ({"hold": {}, "around": ANSIBLE}, "no-retries"),
-    "has stopped at this pod": ({"hold": {}, "around": STOPPED}, "no-retries"),
+    "a script": (SCRIPT, "no-retries"),
+    "a script, and a PDB refuses": (SCRIPT | REFUSING, "no-retries"),
+    "a script retries": (surging() | SCRIPT, "no-retries"),
+    "a script during an undo": (surging(phase=HoldPhase.GIVING_BACK) | SCRIPT, "no-retries"),
+    "a script beside a detached sibling": (surging(DETACHED, age=90) | SCRIPT, "no-retries"),
+    "Ansible after kubectl's cordon": (ANSIBLE, "no-retries"),
+    "Ansible joins kubectl's drain": (surging(drainer=Drainer.KUBECTL) | ANSIBLE, "no-retries"),
+    "timed out in this cordon": (TIMED_OUT | {"around": {"closed_at": NOW - 1000}}, "deadline"),
+    "timed out without a leader": (
+        {"hold": {"age": 100, "silent": 90}, "around": {"closed_at": NOW - 100}},
+        "deadline",
+    ),
+    "patient caller's delays would add up": (LISTED | {"around": {"first_refused_at": NOW - 300}}, "deadline"),
+    "probed replacement, just Ready": (surging(replacement(0)) | PROBED, "replaced"),
+    "probed replacement, available": (surging(replacement(5)) | PROBED | SETTLES, "replaced"),
     "replacement is Ready since an unknown time": (surging(replacement(ready=True)), "replaced"),
 }
 
@@ -175,22 +187,19 @@ NOTES = {
     "later retry": ({"hold": {"silent": 10}}, make_hold()),
     "retry after the deadline": ({"hold": {"age": 100, "silent": 10}}, make_hold(age=100)),
     "observed retry": ({"hold": {"observed": True}} | OBSERVING, None),
-    "third drain": ({"hold": CANCELLED | {"attempt": 2}}, new_hold(attempt=3)),
-    "no leader ended the last": ({"hold": {"age": 100, "silent": 90}}, new_hold(attempt=2)),
-    "its caller left after a second round": ({"hold": {"age": 99, "silent": 90}}, None),
+    "a script": (SCRIPT, None),
+    "a script that a PDB refuses": (SCRIPT | REFUSING, new_hold()),
+    "a script, observing": (SCRIPT | OBSERVING, None),
+    "the request's grace period": ({"request": {"grace_seconds": 0}}, new_hold(grace_seconds=0)),
+    "no leader ended the last": ({"hold": {"age": 100, "silent": 90}}, new_hold()),
     "the last was observed": ({"hold": {"observed": True}}, new_hold()),
     "the last was halted": ({"hold": ASKED_ONCE | {"cause": PassCause.HALTED}}, new_hold()),
     "the last was another caller's": ({"hold": ASKED_ONCE | {"caller": "other"}}, new_hold()),
-    "has stopped at this pod": ({"hold": {}, "around": STOPPED}, make_hold(impatient=True)),
-    "has asked for all pods": ({"hold": {}, "around": STOPPED | {"has_unasked_pod": False}}, None),
-    "a PDB has stopped it too": ({"hold": {}, "around": STOPPED} | REFUSING, None),
-    "another caller has stopped": ({"hold": {"caller": "other"}, "around": STOPPED}, None),
-    "stopped without a refusal": ({"hold": {"observed": True}, "around": STOPPED} | OBSERVING, None),
     "notice runs from the cordon": (
-        SPOT | {"around": KUBECTL | {"closed_at": NOW - 20}},
+        SPOT | {"around": {"closed_at": NOW - 20}},
         new_hold(release_by=NOW + 55),
     ),
-    "node has outlived it": (SPOT | {"around": KUBECTL | {"closed_at": NOW - 120}}, new_hold(release_by=NOW + 75)),
+    "node has outlived it": (SPOT | {"around": {"closed_at": NOW - 120}}, new_hold(release_by=NOW + 75)),
     "open spot node": (merged(SPOT, LISTED_ON_OPEN_NODE), new_hold()),
 }
 
@@ -199,7 +208,7 @@ def answer_to(given, **more):
     context = make_context(given)
     request = EvictionRequest(namespace="default", pod=POD.name, **{"caller": "ops"} | given.get("request", {}) | more)
     hold = make_hold(**given["hold"]) if "hold" in given else None
-    around = make_surroundings(context, **given["around"]) if "around" in given else None
+    around = make_surroundings(context, **KUBECTL | given.get("around", {}))
     return answer_eviction(request, context.cluster.pods[POD.uid], hold, context, around)
 
 
@@ -238,3 +247,11 @@ def test_only_kubectls_retries_are_quiet_and_only_on_request():
     assert answer_to(wanted | by_kubectl).quiet
     assert not answer_to(wanted | by_kubectl, caller="other").quiet
     assert not any(answer_to(given).quiet for given in (wanted, by_kubectl, wanted | {"hold": {}}))
+
+
+@pytest.mark.parametrize("cause", [PassCause.HALTED, PassCause.STRANDED])
+def test_a_refusal_quotes_no_administrator_and_names_no_other_namespace(cause):
+    answer = answer_to({"hold": {"cause": cause, "message": "lab/secret"}})
+
+    assert answer.held
+    assert "secret" not in answer.message

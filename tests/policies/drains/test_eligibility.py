@@ -229,27 +229,3 @@ def test_find_drain_halt(given, namespace, expected):
 )
 def test_holds_are_only_observed_where_neither_list_names_the_namespace(given, observed):
     assert eligibility.is_observed(make_context(given).policy, "default") is observed
-
-
-ALLOWING = {"pdbs": [make_pdb(1)]}
-GONE = {
-    "no PDB": ({}, 0, True),
-    "PDB allows": (ALLOWING, 1, True),
-    "PDB may have refused then": (ALLOWING, 0, False),
-    "PDB refuses now": (REFUSING, 1, False),
-    "PDB of an unread workload": (ALLOWING | UNREAD, 1, False),
-    "PDB of a workload without replicas": (ALLOWING | {"workload": {"wanted": 0}}, 0, True),
-    "created a second before": ({"pod": {"created_at": NOW - 11}}, 1, True),
-    "created in that second": ({"pod": {"created_at": NOW - 10}}, 1, False),
-    "out of scope": (EXCLUDED, 1, False),
-    "add-on": (add_on(), 1, False),
-    "unready": ({"pod": {"ready": False}}, 1, False),
-}
-
-
-@table(("given", "ready", "expected"), GONE)
-def test_would_have_gone(given, ready, expected):
-    context = make_context(given)
-    pod = context.cluster.pods[POD.uid]
-
-    assert eligibility.would_have_gone(pod, context, at=NOW - 10, ready_since_then=ready) is expected

@@ -5,7 +5,7 @@ from fnmatch import fnmatchcase
 
 import pytest
 
-from policies.drains.holds import as_record, expired_holds
+from policies.drains.holds import as_record, expired_holds, find_grounds_to_finish
 from policies.values.controls import Controls
 from policies.values.drains import Drainer, HoldPhase, PassCause
 from policies.values.health import ContainerHealth, PodHealth
@@ -19,13 +19,17 @@ from tests.policies.drains.cases import (
     GONE,
     MARKS,
     PAUSED,
+    POD,
+    PROBED,
     RECREATE,
     REFUSING,
+    SETTLES,
     SHORT,
     SIBLING,
     TWO,
     apart,
     hold_step,
+    make_context,
     make_hold,
     make_pdb,
     replacement,
@@ -36,6 +40,9 @@ from tests.policies.feasibility.places import HOST, ZONE
 
 DAY = 86_400
 KUBECTL, KARPENTER = {"drainer": Drainer.KUBECTL}, {"drainer": Drainer.KARPENTER}
+SILENT = KUBECTL | {"age": 45, "silent": 45}
+VETOED = KARPENTER | {"veto_until": NOW + 200}
+OPEN = {"node": {"cordoned": False}}
 ON_HOST = {"node": {"cordoned": False}, "pod": {"node_volumes": (NodeVolume(name="data", host_path=True),)}}
 BY_A_RULE = {"pod": {"detached": Detachment(template_hash="abc", move="bayplan-system/uid-web-0")}}
 NO_QUOTA = {"state": {"failure": "no quota"}}
@@ -94,9 +101,10 @@ FROM_WAITING = {
     "before the deadline": ({"hold": {"age": 89}}, STARTS),
     "deadline": ({"hold": {"age": 90}}, "Passing deadline: timed out: no leader started a replacement"),
     "patient drainer": ({"hold": KUBECTL | {"age": 299, "silent": 44}}, STARTS),
-    "caller stopped": ({"hold": KUBECTL | {"age": 45, "silent": 45}}, "Cancelled: *stopped retrying"),
-    "caller is busy": ({"hold": KUBECTL | {"age": 45, "silent": 45}, "state": {"requested": 100}}, STARTS),
-    "caller stopped, and late": ({"hold": {"age": 90, "silent": 90}}, "Cancelled: *stopped retrying"),
+    "caller stopped": ({"hold": SILENT}, STARTS),
+    "caller stopped, and opened the node": ({"hold": SILENT} | OPEN, "Cancelled: *stopped retrying"),
+    "caller is busy": ({"hold": SILENT, "state": {"requested": 100}} | OPEN, STARTS),
+    "caller stopped, and late": ({"hold": {"age": 90, "silent": 90}}, "Cancelled deadline: *no leader*"),
 }
 FROM_SURGING = {
     "patch not seen yet": (surging(replacement_uid=None, message="as before") | ON_HOST, "Surging: as before"),
@@ -132,13 +140,29 @@ FROM_SURGING = {
     "paused": (surging() | PAUSED, "Passing halted: *"),
     "became unsafe": (surging() | RECREATE, "GivingBack cannot-surge: *Recreate"),
     "rule's surge became unsafe": (surging() | RECREATE | BY_A_RULE, "Passing cannot-surge: *"),
-    "caller stopped": (surging(age=90, silent=90), "GivingBack: *stopped retrying"),
-    "caller of a rule's pod stopped": (surging(age=90, silent=90) | BY_A_RULE, "Cancelled: *"),
+    "probed": (surging(replacement(0)) | PROBED, "Landed: *"),
+    "probed, with minReadySeconds": (surging(replacement(4)) | PROBED | SETTLES, "Surging: *less than 5 s"),
+    "caller stopped": (surging(replacement(), **SILENT), "Surging: *new is not Ready"),
+    "caller stopped, and replaced": (surging(replacement(30), **SILENT), "Landed: *"),
+    "caller stopped, and opened the node": (surging(replacement(30), **SILENT) | OPEN, "GivingBack: *stopped retrying"),
+    "caller stopped, and crashing": (surging(replacement(health=CRASHING), **SILENT), "GivingBack failed: *"),
+    "caller stopped, and late": (surging(replacement(), age=90, silent=90), "GivingBack deadline: *"),
+    "caller of a rule's pod stopped": (surging(**SILENT) | BY_A_RULE | OPEN, "Cancelled: *"),
+    "replaced, but paused": (surging(replacement(30)) | PAUSED, "Passing halted: *"),
+    "replaced, but unsafe": (surging(replacement(30)) | RECREATE, "GivingBack cannot-surge: *"),
+    "paused under a veto": (surging(silent=21, **VETOED) | PAUSED, "GivingBack halted: *"),
+    "paused under a veto, and still asked for": (surging(silent=20, **VETOED) | PAUSED, "Passing halted: *"),
     "silent under a veto": (surging(age=90, silent=90, veto_until=NOW + 9, **KARPENTER), STARTS),
 }
 FROM_PASSING = {
     "time for a retry": (surging(**passing(PassCause.FAILED, 89)), "Passing failed: as before"),
     "not evicted": (surging(**passing(PassCause.FAILED, 90)), "GivingBack failed: as before"),
+    "replaced late": (surging(replacement(30), age=100, **passing(PassCause.DEADLINE, 10)), "Landed: *"),
+    "replaced, but never evicted": (surging(replacement(30), age=180, phase=HoldPhase.LANDED), "Passing deadline: *"),
+    "replaced during the undo": (
+        surging(replacement(30), phase=HoldPhase.GIVING_BACK, cause=PassCause.FAILED),
+        "GivingBack failed: ",
+    ),
     "undo goes on": (surging(phase=HoldPhase.GIVING_BACK, cause=PassCause.FAILED), "GivingBack failed: "),
     "undone": ({"hold": {"phase": HoldPhase.GIVING_BACK, "cause": PassCause.FAILED}}, "Passing failed: "),
     "stop was lifted": ({"hold": passing(PassCause.HALTED, 1)}, STARTS),
@@ -149,7 +173,7 @@ FROM_PASSING = {
     "no try while detached": (surging(**passing(PassCause.CANNOT_SURGE, 10)) | REFUSING, "GivingBack cannot-*"),
     "no try after a failure": ({"hold": passing(PassCause.FAILED, 10)} | REFUSING, "Passing failed: as before"),
     "caller stopped": ({"hold": passing(PassCause.FAILED, 1) | {"age": 90, "silent": 90}}, "Cancelled failed: as*"),
-    "both stopped": ({"hold": passing(PassCause.HALTED, 1) | KUBECTL | {"age": 45, "silent": 45}}, "Cancelled: *"),
+    "both stopped": ({"hold": passing(PassCause.HALTED, 1) | SILENT} | PAUSED, "Cancelled halted: *"),
 }
 AFTER_LEAVING = {
     "replaced": (surging(replacement(1)) | GONE | {"workload": {"wanted": 2}}, "Done: *was Ready first"),
@@ -194,6 +218,10 @@ FIELDS = {
     "keeps its pod": (surging(replacement(name="a"), replacement(**MARKS)), {"replacement": "new"}),
     "replaces a lost pod": (surging(replacement(name="a"), started_at=NOW - 34.5), {"replacement": "a"}),
     "left long ago": (GONE | {"hold": {"silent": 30}}, {"changed_at": NOW - 20}),
+    "evicted for a silent caller": (
+        surging(replacement(1), silent=60, phase=HoldPhase.LANDED, changed_at=NOW - 1) | GONE,
+        {"gap": 0},
+    ),
     "no gap": (evicted(20, replacement(30)), {"gap": 0}),
     "gap": (evicted(20, replacement(7.66)) | beside(gap=0, changed_at=NOW), {"gap": 12.3}),
     "shared gap": (evicted(20, replacement(5)) | beside(gap=15, changed_at=NOW - 5), {"gap": 0}),
@@ -231,20 +259,40 @@ def test_undo_is_told_the_cause_and_the_replacement(cause, expected):
     assert (record.surge.cause, record.verification.replacement_uid) == (expected, "uid-new")
 
 
-@pytest.mark.parametrize(
-    ("fields", "seconds"),
-    [({}, 8 * DAY), (KUBECTL, 900), ({"observed": True}, 8 * DAY), (KUBECTL | {"phase": HoldPhase.DONE}, 8 * DAY)],
-)
-def test_ended_holds_expire(fields, seconds):
-    ended = make_hold(**{"phase": HoldPhase.CANCELLED, "changed_at": NOW} | fields)
+LANDED = surging(replacement(30), phase=HoldPhase.LANDED)
+HELD_ANYWHERE = {"policy": {"drains": {"heldCallers": ["ops"]}}}
+FINISHES = {
+    "replaced": (LANDED, ["new"]),
+    "whole without the pod": (surging(SIBLING, phase=HoldPhase.LANDED), ["web-1"]),
+    "not Landed": (surging(replacement(30), phase=HoldPhase.PASSING), None),
+    "unready again": (surging(replacement(), phase=HoldPhase.LANDED), None),
+    "the node is open again": (LANDED | OPEN, None),
+    "a caller that closes no node": (LANDED | OPEN | HELD_ANYWHERE, ["new"]),
+    "a PDB refuses": (LANDED | REFUSING, None),
+    "pods unread": (LANDED | BLIND, None),
+    "the pause unread": (LANDED | {"context": {"controls": Controls(unreadable="timeout")}}, None),
+    "workload unknown": (LANDED | DELETED, None),
+}
 
-    assert expired_holds([ended, make_hold()], now=NOW + seconds - 1) == []
-    assert expired_holds([ended, make_hold()], now=NOW + seconds) == [ended]
+
+@table(("given", "expected"), FINISHES)
+def test_bayplan_evicts_only_a_replaced_pod_that_is_still_wanted_gone(given, expected):
+    context = make_context(given)
+
+    found = find_grounds_to_finish(make_hold(**given["hold"]), context.cluster.pods[POD.uid], context)
+
+    assert (found and [pod.name for pod in found]) == expected
 
 
-def test_oldest_holds_expire_first_except_those_of_impatient_callers():
-    impatient = make_hold(phase=HoldPhase.CANCELLED, changed_at=NOW - 3)
-    observed = replace(impatient, observed=True, changed_at=NOW - 2)
+@pytest.mark.parametrize("phase", [HoldPhase.CANCELLED, HoldPhase.DONE])
+def test_ended_holds_expire_after_eight_days(phase):
+    ended = make_hold(phase=phase, changed_at=NOW)
+
+    assert expired_holds([ended, make_hold()], now=NOW + 8 * DAY - 1) == []
+    assert expired_holds([ended, make_hold()], now=NOW + 8 * DAY) == [ended]
+
+
+def test_oldest_holds_expire_first():
     old, new = (make_hold(phase=HoldPhase.DONE, changed_at=at) for at in (NOW - 1, NOW))
 
-    assert expired_holds([impatient, observed, old, *[new] * 999], now=NOW) == [old, observed]
+    assert expired_holds([old, *[new] * 1000], now=NOW) == [old]

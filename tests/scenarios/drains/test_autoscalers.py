@@ -1,4 +1,4 @@
-"""Autoscalers do not count a held pod beside its replacement, and still get to evict it."""
+"""Autoscalers do not count a held pod beside its replacement, and the pod still leaves."""
 
 import pytest
 
@@ -14,6 +14,7 @@ class Karpenter(SimulatedDrain):
     """Backs off as version 1.15 does, and does not ask for a pod while its veto lasts."""
 
     veto_ends = 0.0
+    counted = 0  # how often it has looked at a pod whose veto had ended
 
     def _evict(self):
         super()._evict()
@@ -23,8 +24,10 @@ class Karpenter(SimulatedDrain):
         (pod,) = (one for one in self.server.all("pods") if one["metadata"]["name"] == name)
         if veto := (pod["metadata"].get("annotations") or {}).get(DO_NOT_DISRUPT):
             self.veto_ends = unix_seconds_or_none(pod["status"]["startTime"]) + int(veto.removesuffix("s0ns"))
-        self.counted_for = self.server.clock.now() - self.veto_ends
-        return self.counted_for >= 0 and super()._call(namespace, name)
+        if "deletionTimestamp" in pod["metadata"]:
+            return True
+        self.counted += bool(self.veto_ends and self.server.clock.now() >= self.veto_ends)
+        return (not veto or self.server.clock.now() >= self.veto_ends) and super()._call(namespace, name)
 
 
 def begin(site):
@@ -33,23 +36,14 @@ def begin(site):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("start", [5, 58])
-def test_the_veto_ends_just_before_the_first_retry_after_the_landing(new_site, start):
+def test_bayplan_evicts_under_the_veto(new_site, start):
     site = new_site(start_after=start).add().start()
     drain = begin(site)
-    site.run(start + 50)
-    assert start + 30 <= drain.took <= start + 45
-    assert drain.counted_for < 2
+    site.run(start + 15)
+    assert start <= drain.took <= start + 13
+    assert drain.counted == 0
     assert not site.gaps
-    assert (site.hold().outcome, site.hold().attempt, site.hold().gap) == ("replaced", 1, 0)
-
-
-@pytest.mark.slow
-def test_the_veto_stays_while_karpenter_retries(new_site):
-    site = new_site().add().start()
-    drain = site.drain(taint=TAINT, retry_every=10)
-    site.run(55)
-    assert drain.took is not None
-    assert site.hold().veto_until == site.hold().deadline
+    assert (site.hold().outcome, site.hold().gap) == ("replaced", 0)
 
 
 def test_a_pause_ends_the_veto(new_site):
@@ -75,14 +69,15 @@ def test_without_a_leader_the_veto_ends_at_the_deadline_and_no_second_hold_begin
     ("pdb", "own", "held"),
     [
         (None, {}, {DAEMON_POD: "true", UNCOUNTED: "true"}),
-        ({"maxUnavailable": 1}, {}, {}),
+        ({"maxUnavailable": 1}, {}, {DAEMON_POD: "true", UNCOUNTED: "true"}),
         (None, {DAEMON_POD: "false"}, {DAEMON_POD: "false"}),
     ],
 )
-def test_cluster_autoscaler_does_not_count_a_pod_without_a_pdb_while_it_is_held(new_site, pdb, own, held):
+def test_cluster_autoscaler_does_not_count_a_pod_while_it_is_held(new_site, pdb, own, held):
     site = new_site().add(pdb=pdb, patch={"spec": {"template": {"metadata": {"annotations": own}}}}).start()
-    site.drain(taint="ToBeDeletedByClusterAutoscaler", timeout=1)
+    drain = site.drain(taint="ToBeDeletedByClusterAutoscaler")
     site.run(2)
+    drain.uncordon()
     (pod,) = site.detached()
     assert {key: value for key, value in pod["metadata"]["annotations"].items() if "/move" not in key} == held
     site.run(55)

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from simulator.cluster import node
 from simulator.kube.writes import is_ready
 from simulator.webhooks import SimulatedWebhook
 from webhook.drains.evictions import EvictionReviewer
 from webhook.routes import DRAINS
 
 VPA = "system:serviceaccount:kube-system:vpa-updater"
+KURED = "system:serviceaccount:kube-system:kured"
 
 
 @pytest.mark.parametrize(
@@ -19,7 +19,9 @@ VPA = "system:serviceaccount:kube-system:vpa-updater"
     [
         ("tool", None, {}, False),
         ("tool", None, {"heldCallers": ["to*"]}, True),
-        ("tool", "tool", {}, True),
+        ("tool", "tool", {}, False),
+        ("admin", "kubectl", {}, False),
+        (KURED, "kured", {}, True),
         ("tool", "tool", {"heldCallers": ["*"], "exemptCallers": ["tool"]}, False),
         (VPA, "kubectl", {}, False),
         ("admin", "OpenAPI-Generator", {}, False),
@@ -38,33 +40,37 @@ def run_playbook(site, on, **body):
     return next(filter(None, (site.refusal(name, "admin", **body) for name in site.names(on=on))), "")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
-    ("manager", "apart"), [("tool", 5), ("tool", 60), ("tool", 120), ("kubectl", 25), ("kubectl", 120)]
+    ("manager", "options"),
+    [("tool", None), ("tool", {}), ("kubectl", None), ("OpenAPI-Generator", {"gracePeriodSeconds": 60})],
 )
-def test_a_drainer_that_stops_at_a_refusal_fails_once(new_site, manager, apart):
-    site = new_site().add("a").add("b").add("c").add("d").start()
+def test_a_tool_that_is_not_known_to_wait_is_never_refused(new_site, caplog, manager, options):
+    site = new_site().add("a").add("b").start()
     site.cordon(by=manager)
-    assert 'set drains.exemptCallers: ["admin"]' in run_playbook(site, "n1")
-    site.run(apart)
-    assert not run_playbook(site, "n1")
-    site.server.put(node("n3"))
+    with caplog.at_level("INFO"):
+        assert not run_playbook(site, "n1", deleteOptions=options)
+    site.run(2)
+    assert (site.names(on="n1"), site.holds()) == ([], [])
+    assert "by admin: the caller is not known to retry" in caplog.text
+
+
+def test_a_pod_that_its_pdb_keeps_is_moved_for_a_script_that_asks_once(new_site):
+    site = new_site().add(pdb={"minAvailable": 1}).start()
+    site.cordon(by="script")
+    assert "disruption budget" in run_playbook(site, "n1")
     site.run(15)
-    site.cordon("n2", by=manager)
-    assert bool(run_playbook(site, "n2")) == (manager == "kubectl")  # whose user may next run the real kubectl
+    assert (site.names(on="n1"), site.gaps, site.hold().outcome) == ([], {}, "replaced")
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("options", "apart", "held"),
-    [(None, 5, False), (None, 15, False), ({"gracePeriodSeconds": 60}, 5, False), ({}, 5, True), ({}, 25, False)],
-)
-def test_a_playbooks_rerun_is_told_from_kubectl_with_a_pod_selector(new_site, options, apart, held):
-    site = new_site().add("a").add("b").add("c").start()
-    site.cordon(by="kubectl")
-    assert run_playbook(site, "n1", deleteOptions=options)
-    site.run(apart)
-    assert bool(run_playbook(site, "n1", deleteOptions=options)) == held
+def test_the_delays_of_a_patient_caller_that_takes_one_pod_after_another_do_not_add_up(new_site):
+    site = new_site(drains={"deadline": "25s", "longDeadline": "25s"}).add("a").add("b").add("c").add("d").start()
+    site.cordon(by="upgrader")
+    for _ in range(50):
+        for name in site.names(on="n1")[:1]:
+            site.refusal(name, "eks:node-manager")
+        site.run(1)
+    assert (site.names(on="n1"), set(site.gaps)) == ([], {"d"})
 
 
 @pytest.mark.slow
@@ -78,56 +84,6 @@ def test_ansible_is_refused_no_longer_than_by_the_pdb(new_site):
     site.run(12)
     assert not site.refusal(second, "admin")
     assert not site.gaps
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("pdb_had_refused", [False, True])
-def test_a_pod_under_a_pdb_was_left_alone_if_it_could_have_gone(new_site, pdb_had_refused):
-    site = new_site().add("a").add("b", replicas=2, pdb={"maxUnavailable": 1}).start(leader=False)
-    site.cordon()
-    held, other, _ = site.names()
-    if pdb_had_refused:
-        assert not site.refusal(other, VPA)
-    assert site.refusal(held, "admin")
-    site.run(15)
-    assert bool(site.refusal(held, "admin")) == pdb_had_refused
-
-
-def test_a_playbook_that_goes_on_to_its_next_host_fails_once(new_site):
-    site = new_site()
-    site.server.put(node("n0"))
-    site.add("a").add("b").add("c").add("d").start(leader=False)
-    site.cordon("n0")
-    assert run_playbook(site, "n0")
-    site.run(3)
-    site.cordon()
-    assert site.names(on="n1")
-    assert not run_playbook(site, "n1")
-
-
-@pytest.mark.slow
-def test_an_unknown_drainer_that_asks_for_all_pods_has_no_gap(new_site):
-    site = new_site().add("a").add("b").add("c", replicas=2).start()
-    site.cordon()
-    for name in site.names():  # slowly, as under a rate limit
-        assert site.refusal(name, "admin")
-        site.run(3)
-    drain = site.drain(manager="tool")
-    site.run(50)
-    assert drain.took
-    assert not site.gaps
-
-
-@pytest.mark.slow
-def test_the_holds_of_a_drainer_with_two_workers_do_not_add_up(new_site):
-    site = new_site().add("a").add("b").add("c").add("d").add("e").start()
-    site.cordon()
-    for _ in range(12):
-        for name in site.names(on="n1")[:2]:
-            site.refusal(name, "tool")
-        site.run(5)
-    assert not site.names(on="n1")
-    assert set(site.gaps) == {"c", "d", "e"}
 
 
 def resize(site, old):
@@ -159,24 +115,14 @@ def test_a_deadline_releases_no_more_than_the_caller_would_have_taken(new_site, 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("leader_dies", "took"), [(False, 30), (True, 40)])
-def test_an_unknown_drainer_gets_all_replicas_soon_after_the_deadline(new_site, leader_dies, took):
+def test_kured_gets_all_replicas_soon_after_the_deadline(new_site, leader_dies, took):
     site = new_site(start_after=900, drains={"deadline": "20s"}).add(replicas=3).start()
-    drain = site.drain(manager="tool")
+    drain = site.drain(manager="kured", user=KURED)
     site.run(5)
     if leader_dies:
         site.kill_leader()
     site.run(40)
     assert 20 < drain.took <= took
-
-
-@pytest.mark.slow
-def test_kured_is_still_held_after_it_has_skipped_a_pod_and_was_stopped(new_site):
-    site, kured = new_site().add("a").add("b").start(), "system:serviceaccount:kube-system:kured"
-    a, b = site.names()
-    site.cordon(by="kured")
-    for name, then in ((a, 5), (a, 100), (b, 0)):
-        assert site.refusal(name, kured)
-        site.run(then)
 
 
 def test_only_the_services_reviewer_defers_an_answer_that_needs_the_api(new_site):

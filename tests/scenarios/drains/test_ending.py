@@ -23,7 +23,7 @@ KARPENTER = {"taint": "karpenter.sh/disrupted", "user": "system:serviceaccount:k
         (KARPENTER, {"karpenter.sh/capacity-type": "spot"}, 20),
         ({"user": "aksService", "manager": "upgrader"}, {}, 40),
         ({"user": "aksService", "taint": "ToBeDeletedByClusterAutoscaler"}, {}, 20),
-        ({"user": "somebody", "manager": "something"}, {}, 20),
+        ({"user": "system:serviceaccount:ops:kured", "manager": "kured"}, {}, 20),
         ({"user": "system:serviceaccount:ops:reaper"}, {}, 20),
     ],
 )
@@ -61,24 +61,69 @@ def test_after_the_deadline_a_pdb_protects_the_pod_and_no_surge_begins_again(new
 
 @pytest.mark.slow
 @pytest.mark.parametrize("how", [{}, KARPENTER], ids=["kubectl", "karpenter"])
-def test_a_cancelled_drain_leaves_nothing_behind(new_site, how):
+def test_a_drain_that_is_stopped_and_uncordoned_leaves_nothing_behind(new_site, how):
     site = new_site().add("a").add("b", replicas=3).start()
 
     def marks():
         return [[pod["metadata"].get(key) or None for key in ("uid", "labels", "annotations")] for pod in site.pods()]
 
     before = marks()
-    site.drain(timeout=12, **how)
+    drain = site.drain(**how)
     site.run(2)
+    drain.uncordon()
     vetoes = ["karpenter.sh/do-not-disrupt" in pod["metadata"]["annotations"] for pod in site.detached()]
     assert vetoes == [bool(how)] * 4
     site.run(110 if how else 70)  # under the veto, silence means nothing
     assert marks() == before
     assert not site.gaps
     assert {hold.phase for hold in site.holds()} == {"Cancelled"}
-    site.cluster.clock.advance(900)
-    site.run(35)
-    assert not site.holds()
+
+
+@pytest.mark.parametrize("pdb", [None, {"minAvailable": 1}])
+@pytest.mark.parametrize("start", [10, 100])
+def test_the_move_is_finished_for_a_caller_that_has_gone_silent(new_site, start, pdb):
+    site = new_site(start_after=start).add(pdb=pdb).start()
+    drain = site.drain(timeout=1)
+    site.run(start + 5)
+    assert (drain.took, site.names(on="n1"), site.detached(), site.gaps) == (None, [], [], {})
+    assert (site.hold().outcome, site.hold().gap) == ("replaced", 0)
+
+
+@pytest.mark.parametrize(("options", "grace"), [({}, 30), ({"gracePeriodSeconds": 600}, 600)])
+def test_the_pod_gets_the_grace_period_that_the_caller_has_asked_for(new_site, options, grace):
+    site = new_site().add().start()
+    site.cordon(by="kubectl")
+    (name,) = site.names()
+    assert site.refusal(name, "admin", deleteOptions=options)
+    site.run(14)
+    assert site.server.find("pods", name, "default")["metadata"]["deletionGracePeriodSeconds"] == grace
+
+
+def test_a_pod_without_a_probe_waits_for_ready_for(new_site):
+    site = new_site(eviction={"surge": {"withoutProbe": True}})
+    site.server.put(deployment("web", namespace="default", replicas=1, cores=0.1))
+    drain = site.start().drain()
+    site.run(50)
+    assert 40 <= drain.took <= 45
+
+
+@pytest.mark.parametrize("stop", ["pause", "uncordon"])
+def test_bayplan_evicts_nothing_once_it_is_paused_or_the_node_is_open(new_site, stop):
+    site = new_site().add().start()
+    before, drain = site.names(), site.drain(timeout=1)
+    site.run(5)
+    site.pause() if stop == "pause" else drain.uncordon()
+    site.run(60)
+    assert (site.names(), site.detached(), site.gaps) == (before, [], {})
+
+
+@pytest.mark.slow
+def test_a_move_that_bayplan_may_not_finish_is_rolled_back(new_site):
+    site = new_site(drains=SHORT)
+    site.may_evict = False
+    site.add().start().drain(timeout=1)
+    site.run(120)
+    assert (len(site.pods()), site.detached(), site.gaps) == (1, [], {})
 
 
 @pytest.mark.parametrize("after", [20, 46, 48, 70])
@@ -93,48 +138,20 @@ def test_a_drain_that_is_started_again_has_no_gap(new_site, after):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("leader", [True, False])
-def test_a_caller_that_asks_once_in_each_run_is_refused_only_once(new_site, leader):
-    site = new_site().add().start(leader=leader)
-    drain = site.drain(manager="descheduler", retry_every=120)
-    site.run(121)
-    assert drain.took == 120
-
-
-@pytest.mark.slow
 def test_a_caller_that_retries_once_a_minute_has_no_gap(new_site):
     site = new_site(start_after=50).add().start()
     drain = site.drain(user="eks:node-manager", retry_every=60)
     site.run(121)
-    assert (drain.took, site.gaps) == (120, {})
+    assert (drain.took, site.gaps) == (60, {})
 
 
 @pytest.mark.slow
 def test_a_script_of_short_drains_gets_the_pod_in_the_end(new_site):
-    site = new_site().add().start()
-    for _ in range(3):
-        assert site.drain(timeout=1).took is None
-        site.run(100)
+    site = new_site(start_after=NEVER, drains=SHORT).add().start()
+    assert site.drain(timeout=1).took is None
+    site.run(100)
+    assert (site.detached(), site.gaps, site.hold().outcome) == ([], {}, "deadline")
     assert site.drain(timeout=1).took == 0
-
-
-@pytest.mark.slow
-def test_short_drains_do_not_make_a_later_one_hang(new_site):
-    site = new_site().add(pdb={"minAvailable": 1}).start()
-    for _ in range(3):
-        site.drain(timeout=1)
-        site.run(100)
-    drain = site.drain()
-    site.run(50)
-    assert drain.took
-
-
-@pytest.mark.slow
-def test_a_caller_that_is_slower_than_it_seemed_gets_more_time(new_site):
-    site = new_site().add().start()
-    drain = site.drain(retry_every=55)
-    site.run(111)
-    assert (drain.took, site.gaps) == (110, {})
 
 
 @pytest.mark.slow
@@ -219,16 +236,6 @@ def test_a_drain_that_hangs_is_freed_once_its_hold_can_be_written(new_site):
     assert not site.gaps
 
 
-@pytest.mark.slow
-def test_one_stray_eviction_does_not_make_a_later_drain_hang(new_site):
-    site = new_site().add(pdb={"minAvailable": 1}).start()
-    site.drain(manager="script", timeout=1)
-    site.run(100)
-    drain = site.drain()
-    site.run(50)
-    assert drain.took
-
-
 def test_a_deadline_above_the_long_one_holds_for_every_drainer(new_site):
     site = new_site(drains={"deadline": "10m"}).add().start()
     site.drain()
@@ -239,8 +246,9 @@ def test_a_deadline_above_the_long_one_holds_for_every_drainer(new_site):
 @pytest.mark.slow
 def test_an_undo_that_has_lost_its_right_says_what_to_do(new_site):
     site = new_site().add().start()
-    site.drain(timeout=1)
+    drain = site.drain()
     site.run(3)
+    drain.uncordon()
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no")), method="PATCH", path="*/pods/*", times=math.inf)
     site.run(50)
     (event,) = (one for one in site.server.all("events") if one["reason"] == "UndoWaiting")

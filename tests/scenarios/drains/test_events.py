@@ -48,6 +48,8 @@ def test_a_cancelled_drain_says_that_the_pod_stays(new_site):
     site = new_site().add().start()
     site.cordon(by="kubectl")
     assert site.refusal(site.names()[0], "admin", deleteOptions={})
+    site.run(1)
+    site.edit("nodes", "n1", {"spec": {"unschedulable": False}})
     site.run(110)
     assert "stays on n1" in told(site, "Pod")["DrainCancelled"]
 

@@ -33,14 +33,18 @@ def run_with_death(site, *, after_write, seconds):
     return site.leaders > 1
 
 
-@pytest.mark.parametrize("cancelled", [False, True])
-def test_the_leader_dies_after_each_write(new_site, cancelled):
+@pytest.mark.parametrize("caller", ["waits", "gives up", "uncordons"])
+@pytest.mark.expects_blind("evictionrecords could not be read")  # the leader that is cut off
+def test_the_leader_dies_after_each_write(new_site, caller):
     for write in range(1, 20):
         site = new_site().add(pdb={"minAvailable": 1}).start()
-        before, drain = site.names(), site.drain(timeout=1 if cancelled else math.inf)
+        before, drain = site.names(), site.drain(timeout=math.inf if caller == "waits" else 1)
+        cancelled = caller == "uncordons"
+        if cancelled:
+            site.server.clock.call_after(2, drain.uncordon)
         died = run_with_death(site, after_write=write, seconds=85)
         assert (site.gaps, site.detached(), len(site.pods())) == ({}, [], 1), write
-        assert site.names() == before if cancelled else drain.took, write
+        assert (site.names() == before) == cancelled, write
         assert site.hold().outcome == ("cancelled" if cancelled else "replaced"), write
         if not died:
             break

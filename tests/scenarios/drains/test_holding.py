@@ -14,11 +14,10 @@ def test_a_single_replica_is_drained_without_a_gap(new_site, pdb):
     site = new_site().add(pdb=pdb).start()
     drain = site.drain()
     site.run(55)
-    assert 40 <= drain.took <= 50  # its start and readyFor, and at most two retries
+    assert 10 <= drain.took <= 15  # its start, and at most one retry
     assert not site.gaps
-    assert site.evictors() == {"admin"}
     assert drain.refusals[0].startswith("429 TooManyRequests")
-    assert "has been Ready for less than 30 s; retry" in drain.refusals[-1]
+    assert "is not Ready; retry" in drain.refusals[-1]
     hold = site.hold()
     assert (hold.phase, hold.outcome, hold.gap, hold.drainer) == ("Done", "replaced", 0, "kubectl")
     assert not site.server.all("evictionrecords")
@@ -168,7 +167,7 @@ def test_an_obstacle_that_only_the_api_shows_costs_one_retry(new_site):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("added_after", [0, 38])
+@pytest.mark.parametrize("added_after", [0, 8])
 def test_max_unavailable_0_stays_a_veto(new_site, added_after):
     site = new_site().add().start()
     before = site.names()

@@ -32,7 +32,7 @@ def apart(term):
 def is_held(site, user="admin", namespace=SYSTEM):
     site.cordon(by="kubectl")
     site.run(1)
-    return "only a delay" in site.refusal(site.names(on="n1")[0], user, namespace)
+    return "only a delay" in site.refusal(site.names(on="n1")[0], user, namespace, deleteOptions={})
 
 
 @pytest.mark.slow
@@ -72,7 +72,6 @@ def test_dns_is_drained_without_a_gap(new_site, shape):
     assert drain.took
     assert not site.gaps
     assert site.holds()
-    assert "leader-1" not in site.evictors()
 
 
 @pytest.mark.parametrize(
@@ -160,7 +159,7 @@ def test_a_cancelled_drain_is_undone_without_the_right_to_evict(new_site):
     site.run(3)
     assert site.detached()
 
-    drain.cancel()
+    drain.uncordon()
     site.run(70)
 
     assert (site.names(), site.detached()) == (before, [])

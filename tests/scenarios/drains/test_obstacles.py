@@ -57,7 +57,7 @@ def test_a_surge_is_tried_again_while_a_pdb_keeps_the_pod_anyway(new_site):
     site.server.faults.add(Fail(Failure(403, "Forbidden", "not now")), method="PATCH", path="*/pods/*", times=2)
     drain = site.drain()
     site.run(70)
-    assert drain.took >= 60
+    assert drain.took >= 30
     assert not site.gaps
 
 
@@ -80,7 +80,7 @@ def test_a_replica_for_each_node_does_not_cost_the_whole_deadline(new_site):
 )
 def test_two_copies_of_a_single_replica_share_no_host_path(new_site, cordoned, tolerations, surges):
     site = new_site().add(pod=HOST_PATH | {"tolerations": tolerations}).start()
-    site.drain(manager="script")
+    site.drain(manager="kured", user="system:serviceaccount:ops:kured")
     site.edit("nodes", "n1", {"spec": {"unschedulable": cordoned}})
     site.run(2)
     assert len(site.detached()) == surges

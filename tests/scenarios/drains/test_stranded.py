@@ -110,7 +110,7 @@ def test_only_a_workload_that_the_node_would_take_back_is_stranded(new_site, poo
     site.run(1)
     assert any(WHY in one.held.message for one in preview(list_cluster(site.server))) != held
     site.drain()
-    site.run(12)
+    site.run(9)
     assert hold_of_web(site).holding == held
 
 
@@ -120,7 +120,7 @@ def test_a_placeholder_is_not_stranded(new_site):
     raw["spec"]["template"]["spec"]["containers"][0]["image"] = "registry.k8s.io/pause:3.10"
     site.server.put(LOW, raw)
     start(site).drain()
-    site.run(12)
+    site.run(9)
     assert hold_of_web(site).holding
 
 
@@ -133,7 +133,7 @@ def test_holds_last_while_a_pdb_blocks_the_drain_anyway(new_site):
 
 
 def is_web_held(site):
-    return "only a delay" in site.refusal(site.names(on="n1")[-1], "admin")
+    return "only a delay" in site.refusal(site.names(on="n1")[-1], "admin", deleteOptions={})
 
 
 @pytest.mark.parametrize("deleted", [False, True])

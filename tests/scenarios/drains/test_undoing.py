@@ -60,7 +60,9 @@ def shut_down(site):
 def test_pods_that_are_given_back_at_once_cost_only_their_replacements(new_site, after):
     site = new_site().add(replicas=3).start(spare=("n2", "n3", "n4"))
     before = site.names()
-    site.drain()
+    drain = site.drain()
+    site.run(1)
+    drain.uncordon()
     site.run(after)
     assert len(site.detached()) == 3
 

@@ -16,13 +16,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog="python -m evaluation.differential", description=__doc__)
     parser.add_argument("--runs", type=int, default=500, help="number of seeds (default: 500)")
     parser.add_argument("--seed", type=int, default=1, help="the first seed (default: 1)")
-    parser.add_argument("--whole-preset", action="store_true", help="play the shipped preset, and not only held drains")
+    parser.add_argument("--drains-only", action="store_true", help="play a policy that only holds drains")
     parser.add_argument("--timeline", action="store_true", help="print each scene, and what happened in both runs")
     parser.add_argument("--log", action="store_true", help="print the services' logs")
     parser.add_argument("--jobs", type=int, help="seeds at once (default: one per core)")
     given = parser.parse_args(arguments)
     seeds, tally = range(given.seed, given.seed + given.runs), Tally()
-    play = partial(judge_seed, whole_preset=given.whole_preset)
+    play = partial(judge_seed, whole_preset=not given.drains_only)
     for seed, result, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
         if given.timeline:
             print(result.timeline)

@@ -5,9 +5,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 from itertools import chain, repeat
+from typing import Final
 
 from evaluation.differential.outcomes import CutShutdown, Outcome
 from evaluation.differential.scenes import NEWCOMER, Scene
+
+DEADLINES: Final = {"kubectl": 300, "Karpenter": 300, "Cluster Autoscaler": 90}  # as docs/reference/drains.md promises
 
 
 class HarmKind(Enum):
@@ -56,7 +59,7 @@ def find_harms(pair: Pair) -> Iterator[Harm]:
         yield Harm(HarmKind.UNFINISHED, text, actor=index)
     if not (pair.alone.rested and pair.held.rested):
         yield Harm(HarmKind.RESTLESS, "expected both runs to come to rest, with no pod detached")
-    for name in _single_workers(pair.scene):
+    for name in single_workers(pair.scene):
         if max(count for _, count in pair.held.ready[name]) > 1:
             yield Harm(HarmKind.RUNS_TWICE, f"{name} has two Ready pods, expected a single worker to run alone", name)
     for name in _promised(pair.scene):
@@ -65,15 +68,8 @@ def find_harms(pair: Pair) -> Iterator[Harm]:
 
 
 def count_benefits(pair: Pair) -> Counter[str]:
-    """Count what is better with Bayplan. A gap counts as saved only if the actors got as far as without it."""
+    """Count what is better with Bayplan, besides the outages that it prevents."""
     counts = Counter({"drains that end only with Bayplan": len(pair.held.finished.keys() - pair.alone.finished.keys())})
-    for workload in pair.scene.workloads:
-        alone, held = pair.downtimes(workload.name)
-        evicted = any(one.workload == workload.name and one.answer == "accepted" for one in pair.held.requests)
-        fair = evicted and pair.alone.finished.keys() <= pair.held.finished.keys()
-        counts["gaps without Bayplan"] += alone > 0
-        counts["gaps saved"] += fair and alone > 0 == held
-        counts["gaps shortened"] += fair and alone > held > 0 and pair.held.ready[workload.name][-1][1] > 0
     for name, outcome in (("without", pair.alone), ("with", pair.held)):
         if NEWCOMER in outcome.ready:
             counts[f"last pods seated {name} Bayplan"] = outcome.ready[NEWCOMER][-1][1]
@@ -102,17 +98,16 @@ def _cuts(workload: str, outcome: Outcome) -> list[CutShutdown]:
 
 def _promised(scene: Scene) -> list[str]:
     """Return the workloads that must have no gap: known drainers, room, and a start within the deadline."""
-    deadlines = {"kubectl": 300, "Karpenter": 300, "Cluster Autoscaler": 90}
-    deadline = min(deadlines.get(one.kind, 0) for one in scene.actors)
+    deadline = min(DEADLINES.get(one.kind, 0) for one in scene.actors)
     drained = {one.node for one in scene.actors}
     room = max((free for name, free in scene.free.items() if name not in drained), default=0)
     if room < sum(one.cores for one in scene.workloads for name in one.nodes if name in drained):
         return []
     latest = max(one.begins for one in scene.actors)  # that drain may take a replacement, which then starts anew
-    may_surge = (one for one in scene.workloads if not (one.recreate or one.name in _single_workers(scene)))
+    may_surge = (one for one in scene.workloads if not (one.recreate or one.name in single_workers(scene)))
     return [one.name for one in may_surge if latest + one.start < deadline]
 
 
-def _single_workers(scene: Scene) -> list[str]:
+def single_workers(scene: Scene) -> list[str]:
     """Return the workloads that must not get a second copy. Only the whole preset has `onlySafeMoves`."""
     return [one.name for one in scene.workloads if scene.whole_preset and one.worker and len(one.nodes) == 1]

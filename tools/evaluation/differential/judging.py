@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from evaluation.differential.comparison import Pair, count_benefits, find_harms
 from evaluation.differential.exceptions import name_exception
+from evaluation.differential.outages import count_outages
 from evaluation.differential.runs import play
 from evaluation.differential.scenes import Actor, Scene, Workload, draw_preset_scene, draw_scene
 
@@ -28,7 +29,7 @@ class Judgement:
     timeline: str
 
 
-def judge_seed(seed: int, *, whole_preset: bool = False) -> Judgement:
+def judge_seed(seed: int, *, whole_preset: bool = True) -> Judgement:
     """Judge the scene of a seed."""
     return judge(draw_preset_scene(seed) if whole_preset else draw_scene(seed))
 
@@ -37,7 +38,7 @@ def judge(scene: Scene) -> Judgement:
     """Play a scene without and with Bayplan, and compare."""
     pair = Pair(scene=scene, alone=play(scene, bayplan=False), held=play(scene, bayplan=True))
     harms = [(name_exception(harm, pair), harm.text) for harm in find_harms(pair)]
-    counts = count_benefits(pair) + Counter(f"actors: {one.kind}" for one in scene.actors)
+    counts = count_benefits(pair) + count_outages(pair) + Counter(f"actors: {one.kind}" for one in scene.actors)
     counts.update(f"moves by {rule}" for rule in pair.held.moved.values())
     counts["holds"] = len({one.pod for one in pair.held.requests if one.answer == "held"})
     return Judgement(

@@ -1,5 +1,6 @@
 """What one run did to the workloads and the actors. It follows every write, so that no short dip is missed."""
 
+import math
 from collections import defaultdict
 from dataclasses import dataclass, field
 from itertools import pairwise
@@ -60,6 +61,21 @@ class Outcome:
     def fewest_ready(self, workload: str) -> int:
         """Return the fewest Ready pods that a workload had."""
         return min(count for _, count in self.ready[workload])
+
+    def find_felling(self, workload: str) -> list[Request]:
+        """Return the evictions by which a workload fell to its fewest Ready pods."""
+        falls = {at for at, count in self.ready[workload] if count == self.fewest_ready(workload)}
+        own = (one for one in self.requests if one.workload == workload and one.answer == "accepted")
+        return [one for one in own if one.at in falls]
+
+    def left_at(self) -> dict[str, float]:
+        """Return when each pod was told to stop, by whomever."""
+        return {one.pod: one.at for one in reversed(self.changes) if one.state in {"stopping", "gone"}}
+
+    def next_ready_at(self, workload: str) -> float:
+        """Return when a workload's first new pod became Ready."""
+        created = {one.pod for one in self.changes if one.workload == workload and one.state == "Pending"}
+        return min((one.at for one in self.changes if one.pod in created and one.state == "Ready"), default=math.inf)
 
     def downtime(self, workload: str, *, until: float) -> float:
         """Return for how long a workload had no Ready pod. A run at rest stays as it is."""

@@ -15,7 +15,6 @@ PRESET: Final = "recommended-v2"
 _ACCOUNT: Final = "system:serviceaccount:kube-system:"
 _AUTOSCALERS: Final = frozenset({"Cluster Autoscaler", "Karpenter"})
 _PDBS: Final[tuple[Raw, ...]] = ({}, {"minAvailable": 1}, {"maxUnavailable": 1}, {"minAvailable": "50%"})
-_SETTINGS: Final[Raw] = {"heldCallers": ["*"], "fullCapacity": True}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -92,8 +91,8 @@ def draw_scene(seed: int) -> Scene:
         workloads=workloads,
         actors=tuple(actors),
         boot_time=dice.choice((40, 90) if scales else (0, 0, 0, 60)),
-        settings={name: value for name, value in _SETTINGS.items() if dice.choice((True, False, False, False))},
     )
+    dice.randrange(4), dice.randrange(4)  # unused, but without them each seed would name another scene
     if dice.randrange(5):
         return scene
     # Only some replacements fit, so it matters which of them come first.

@@ -118,7 +118,7 @@ def test_drain_detaches_and_hides_a_pod_only_under_the_admission_policy(server, 
     put(server, annotations=None)
     starter = SurgeStarter(server, clock=clock, namespace="own", leads=lambda: True)
 
-    starter.detach(make_hold(drainer=Drainer.CLUSTER_AUTOSCALER), POD, has_pdb=False)
+    starter.detach(make_hold(drainer=Drainer.CLUSTER_AUTOSCALER), POD)
 
     assert (MOVE in annotations(server), UNCOUNTED in annotations(server)) == (extended, extended)
 
@@ -126,7 +126,7 @@ def test_drain_detaches_and_hides_a_pod_only_under_the_admission_policy(server, 
 def test_drain_leaves_a_terminating_pod_attached(server, clock):
     server.put(raw_pod(labels=POD.labels, terminating=True))
 
-    SurgeStarter(server, clock=clock, namespace="own", leads=lambda: True).detach(make_hold(), POD, has_pdb=False)
+    SurgeStarter(server, clock=clock, namespace="own", leads=lambda: True).detach(make_hold(), POD)
 
     assert MOVE not in annotations(server)
 
