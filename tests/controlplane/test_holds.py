@@ -22,10 +22,15 @@ def protected(pods):
     return Script(pods).edit("PodDisruptionBudget", "web", spec={"selector": {}, "minAvailable": 1})
 
 
+def cordoned(by="script"):
+    closed = {"metadata": {"managedFields": [{"manager": by}]}, "spec": {"unschedulable": True}}
+    return Script().edit("Node", "n1", **closed).edit("Node", "n2", metadata={"namespace": ""})
+
+
 def beside_unfit_pod(*, evicted):
     owned = {"ownerReferences": [{"kind": "StatefulSet", "name": "db", "uid": "db", "controller": True}]}
     unfit = {"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}
-    script = Script().edit("Node", "n1", spec={"unschedulable": True}).edit("Node", "n2", metadata={"namespace": ""})
+    script = cordoned("kubectl")
     script.edit("Pod", "db-0", metadata=owned, spec={"nodeName": "n1"}, status={"conditions": [READY]})
     script.edit("Pod", "db-1", metadata=owned, spec={}, status={"conditions": [unfit]})
     return (script.delete("db-0") if evicted else script).wait(5)
@@ -44,13 +49,14 @@ IN_ORDER = {
     "as other replicas served": lambda: Script("ab").hold("a").note("a", cause="not-needed").ask("a"),
     "as no pod could be created": lambda: full_quota().hold("a").note("a", cause="cannot-surge").ask("a"),
     "as their hold could not be written": lambda: Script().retry("a", 20).ask("a"),
-    "as their drainer never waited": lambda: (
-        Script().hold("a").note("a", phase="Cancelled", drainer="unknown").ask("a")
-    ),
+    "as their drainer is not known to wait": lambda: cordoned().ask("a"),
 }
 TOO_EARLY = {
     "the other workload serves": lambda: beside_unfit_pod(evicted=False).ask("a"),
     "never held": lambda: Script().ask("a"),
+    "kured is not held": lambda: cordoned().ask("a", is_named=True),
+    "kubectl is not held": lambda: cordoned("kubectl").ask("a"),
+    "an earlier drain was stopped": lambda: Script().hold("a").note("a", phase="Cancelled").wait(100).ask("a"),
     "unready replacement": lambda: surging().ask("a"),
     "short deadline for kubectl": lambda: surging().retry("a", 45).ask("a"),
     "one replacement for two": lambda: both_surging().ask("a").ask("b"),

@@ -20,7 +20,6 @@ HOLD_KINDS: Final = frozenset({"EvictionHold", "Node", "ResourceQuota"})  # what
 _SILENCE: Final = 45.0  # seconds without a retry, after which a request may belong to a new drain
 _WRITTEN_WITHIN: Final = 15.0  # seconds; a hold that takes longer to reach the cluster lets its pod go
 _ROUNDING: Final = 2.0  # the services know the server's time in whole seconds
-_MOST_ATTEMPTS: Final = 3
 _MOST_ADDED: Final = 2  # replicas that an HPA may add during a surge
 
 
@@ -29,6 +28,7 @@ class DrainRequest:
     """A drainer's request to evict a pod, made after the write `revision`. The webhook holds, and a PDB refuses.
 
     `guarded` says that a replica of the webhook ran, enforcing and not paused, and `led` that a leader ran.
+    `is_named` says that the drainer is known by its user name. Otherwise it is kubectl, which only its cordon shows.
     """
 
     pod: Object
@@ -37,6 +37,7 @@ class DrainRequest:
     answer: Literal["granted", "held", "refused"]
     guarded: bool = True
     led: bool = True
+    is_named: bool = False
 
     @property
     def uid(self) -> str:
@@ -173,7 +174,7 @@ class HoldAudit:
         if hold is None or hold["status"]["phase"] == "Cancelled":
             if request.at - wait.held_since >= _WRITTEN_WITHIN:
                 return "as their hold could not be written"
-            return "as their drainer never waited" if hold and _never_waited(hold) else ""
+            return "at the deadline" if hold and hold["status"].get("cause") == "deadline" else ""
         patient = hold["status"].get("drainer") == "kubectl"
         longest = self.rules.long_deadline if patient else self.rules.deadline
         if request.at + _ROUNDING >= hold["spec"]["requestedAt"] + longest:
@@ -198,20 +199,9 @@ class HoldAudit:
             return "as no replacement fitted"
         node = self._state.find("Node", "", name) or {"metadata": {}}
         by_hand = any(one["manager"] == "kubectl" for one in node["metadata"].get("managedFields") or ())
-        if not by_hand and any(0 <= at - request.at <= _ROUNDING for at in self.unfit_at):
+        if (request.is_named or not by_hand) and any(0 <= at - request.at <= _ROUNDING for at in self.unfit_at):
             return "as room was short"
-        gave_up = any(_shows_impatience(one, name, by_hand=by_hand) for one in self._holds.values())
-        gave_up |= not by_hand and self._has_gone_on(request)
-        return "as their drainer never waited" if gave_up else self._why_hurried(request)
-
-    def _has_gone_on(self, request: DrainRequest) -> bool:
-        """Return whether an unknown drainer has come to this node after one refusal elsewhere, as a playbook does."""
-        opened = [one for one in self._holds.values() if one["status"]["phase"] not in {"Done", "Cancelled"}]
-        if len(opened) != 1 or opened[0]["status"].get("drainer") != "unknown":
-            return False
-        spec = opened[0]["spec"]
-        is_elsewhere = spec.get("node") != request.pod["spec"]["nodeName"]
-        return bool(is_elsewhere and not spec.get("retriedAt") and request.at - spec["requestedAt"] >= _ROUNDING)
+        return self._why_hurried(request) if by_hand or request.is_named else "as their drainer is not known to wait"
 
     def _why_hurried(self, request: DrainRequest) -> str:
         """Look for another workload of the node that serves nowhere else, and whose new pod fits on no node."""
@@ -289,20 +279,9 @@ def _blocks_pods(kind: str, body: Object) -> bool:
     return kind == "ReplicaSet" and "status" in body and condition(body, "ReplicaFailure").get("status") == "True"
 
 
-def _never_waited(hold: Object) -> bool:
-    asked_once = hold["status"].get("drainer") == "unknown" and not hold["spec"].get("retriedAt")
-    return bool(asked_once or hold["spec"].get("attempt", 1) >= _MOST_ATTEMPTS)
-
-
-def _shows_impatience(hold: Object, node: str, *, by_hand: bool) -> bool:
-    """Return whether a hold was never retried. For kubectl, that counts only on the same node."""
-    counts = hold["spec"].get("node") == node if by_hand else hold["status"].get("drainer") == "unknown"
-    return bool(counts and hold["status"]["phase"] == "Cancelled" and not hold["spec"].get("retriedAt"))
-
-
 def held_pods(requests: Sequence[DrainRequest]) -> frozenset[str]:
-    """Return the UIDs of the pods whose eviction was held."""
-    return frozenset(one.uid for one in requests if one.answer == "held")
+    """Return the UIDs of the pods for which a drain has waited, also if a PDB made it wait."""
+    return frozenset(one.uid for one in requests if one.answer != "granted")
 
 
 def audit_holds(changes: Sequence[ObjectRevision], requests: Sequence[DrainRequest], rules: HoldRules) -> HoldAudit:

@@ -157,7 +157,7 @@ def _check_coverage(analysis: SignalAnalysis, ignoring: Container[str] = ()) -> 
     measurable = analysis.saturation.row
     ready = [name for name in measurable if nodes[name].ready and not nodes[name].terminating and name not in ignoring]
     share = coverage(analysis.saturation, among=ready)
-    if not nodes or not below(share, signals.min_coverage):
+    if not below(share, signals.min_coverage):
         return None
     message = (
         f"only {format_share(share)} of {len(ready)} Ready nodes have fresh signals, "

@@ -100,7 +100,9 @@ def test_no_new_node_helps_a_pod_that_names_its_nodes(keys, comes):
     [
         (Drainer.KUBECTL, False, None, False),
         (Drainer.KUBECTL, True, None, True),
-        (Drainer.KARPENTER, True, None, False),
+        (Drainer.KARPENTER, False, None, False),
+        (Drainer.KARPENTER, True, None, True),
+        (Drainer.CLUSTER_AUTOSCALER, False, None, True),
         (Drainer.UNKNOWN, False, None, True),
         (Drainer.UNKNOWN, False, True, False),
         (Drainer.KARPENTER, False, False, True),

@@ -6,9 +6,10 @@ from dataclasses import replace
 import pytest
 
 from evaluation.differential import __main__ as command
-from evaluation.differential.comparison import HarmKind, Pair, count_benefits, find_harms
+from evaluation.differential.comparison import HarmKind, Pair, find_harms
 from evaluation.differential.exceptions import name_exception
 from evaluation.differential.judging import ExcusedHarm, Judgement, judge, judge_seed
+from evaluation.differential.outages import PREVENTED, count_outages
 from evaluation.differential.outcomes import CutShutdown, Outcome, PodChange, Request
 from evaluation.differential.runs import play
 from evaluation.differential.scenes import ANONYMOUS, Actor, Scene, Workload, draw_scene
@@ -57,63 +58,57 @@ def test_only_what_is_worse_is_a_harm(alone, held, kinds):
     assert [one.kind for one in find_harms(Pair(scene=scene(), alone=alone, held=held))] == kinds
 
 
-def test_blocking_a_drain_saves_no_gap():
-    pair = Pair(scene=scene(), alone=outcome((0, 0), (10, 2), finished={0: 0}), held=outcome())
-
-    assert +count_benefits(pair) == {"gaps without Bayplan": 1}
+def stopped(at, pod="web-0"):
+    return [PodChange(at, pod.partition("-")[0], pod, "n1", "stopping")]
 
 
-def excuses(*, ends=30, workload=WEB, answer="held", placed=True, **actor):
-    """Name the exceptions for an actor that is refused until it `ends`, and would have finished alone."""
-    changes = [PodChange(0, "web", "web-9", "n2", "starting" if placed else "Pending")]
-    alone = outcome(finished={0: 0}, requests=asked("accepted", 0) + asked("accepted", 0, pod="web-1"))
-    held = outcome(gave_up={0: ends}, requests=asked(answer, *range(0, ends + 1, 5)), changes=changes)
-    pair = Pair(scene=scene(replace(ROBOT, **actor), workload), alone=alone, held=held)
+DOWN = outcome((0, 0), (10, 2), requests=asked("accepted", 0))
+FATES = {
+    "moved": (scene(KUBECTL), outcome(changes=stopped(10)), PREVENTED),
+    "blocked": (scene(KUBECTL), outcome(), "outages avoided only because a pod stayed"),
+    "Recreate": (scene(KUBECTL, replace(WEB, recreate=True)), DOWN, "outages left: the workload may not run twice"),
+    "a script": (scene(), DOWN, "outages left: the caller is not known to wait"),
+    "spot": (scene(replace(ROBOT, notice=30)), DOWN, "outages left: a spot notice, or the node is switched off"),
+    "too large": (scene(KUBECTL, replace(WEB, cores=9)), DOWN, "outages left: room is short"),
+    "too slow": (scene(KUBECTL, replace(WEB, start=300)), DOWN, "outages left: the pod starts too slowly"),
+    "no reason": (scene(KUBECTL), DOWN, "outages left: another cause"),
+}
+
+
+@pytest.mark.parametrize(("given", "held", "fate"), FATES.values(), ids=FATES)
+def test_each_outage_has_one_fate(given, held, fate):
+    assert count_outages(Pair(scene=given, alone=DOWN, held=held)) == {"outages without Bayplan": 1, fate: 1}
+
+
+def excuses(*, actor=KUBECTL, timeout=30, ready_at=45, left_at=45, ready=()):
+    """Name the exception for an actor that is refused until it gives up after 30 s, and would have finished alone."""
+    new = [PodChange(0, "web", "web-9", "", "Pending"), PodChange(ready_at, "web", "web-9", "n2", "Ready")]
+    alone = outcome((0, 0), (45, 2), finished={0: 0}, requests=asked("accepted", 0))
+    changes = new + (stopped(left_at) if left_at else [])
+    held = outcome(*ready, gave_up={0: 30}, requests=asked("held", *range(0, 30, 5)), changes=changes)
+    pair = Pair(scene=scene(replace(actor, timeout=timeout)), alone=alone, held=held)
     return [name_exception(harm, pair) for harm in find_harms(pair)]
 
 
 EXCUSES = {
-    "a time-out": ({"timeout": 30}, "unseen time-out"),
-    "a single try": ({"rounds": 1, "ends": 0}, "unseen last try"),
-    "a notice without a sign": ({"notice": 30}, "unseen notice"),
-    "no limit": ({}, None),
-    "a spot node": ({"notice": 30, "labels": SPOT}, None),
-    "a known caller": ({"rounds": 1, "ends": 0, "kind": "Ansible"}, None),
-    "a second failed run": ({"rounds": 2, "ends": 5, "parallel": 1}, None),
-    "past the deadline": ({"timeout": 120, "ends": 120}, None),
-    "an open node": ({"timeout": 30, "cordons_as": ""}, None),
-    "a sibling serves": ({"timeout": 30, "workload": replace(WEB, nodes=("n1", "n2"))}, None),
-    "the replacement fits nowhere": ({"timeout": 30, "placed": False}, None),
-    "nothing was held": ({"timeout": 30, "answer": "refused by a PDB"}, None),
+    "kubectl's timeout": ({}, "timeout shorter than the start"),
+    "a script's timeout": ({"actor": ROBOT}, None),
+    "no timeout": ({"timeout": 1000}, None),
+    "the replacement was Ready in time": ({"ready_at": 10}, None),
+    "the move is not completed": ({"left_at": None}, None),
+    "the workload is down": ({"ready": [(40, 0), (45, 2)]}, None),
 }
 
 
 @pytest.mark.parametrize(("case", "name"), EXCUSES.values(), ids=EXCUSES)
 def test_an_exception_needs_all_of_its_evidence(case, name):
-    assert excuses(**case) == [name]
+    assert set(excuses(**case)) == {name}
 
 
 @pytest.mark.parametrize(("answer", "name"), [("refused by a PDB", "the drain gets further"), ("accepted", None)])
 def test_a_dip_is_excused_if_a_pdb_had_kept_the_actor_from_that_workload(answer, name):
-    held = outcome((40, 1), requests=asked("accepted", 40, pod="db-0") + asked("accepted", 40))
+    held = outcome((40, 1), requests=asked("held", 0, pod="db-0") + asked("accepted", 40), changes=stopped(30, "db-0"))
     pair = Pair(scene=scene(), alone=outcome(requests=asked(answer, 0, pod="db-0")), held=held)
-
-    assert [name_exception(harm, pair) for harm in find_harms(pair)] == [name]
-
-
-@pytest.mark.parametrize(
-    ("actor", "at", "name"),
-    [
-        ({"per_round": 1}, 0, "unseen limit"),
-        ({"per_round": 1}, 5, None),
-        ({}, 0, None),
-        ({"notice": 30}, 30, "unseen notice"),
-        ({"notice": 30}, 20, None),
-    ],
-)
-def test_a_dip_is_excused_only_at_the_moment_of_its_cause(actor, at, name):
-    held = outcome((at, 1), requests=asked("held", 0, pod="db-0") + asked("accepted", at))
-    pair = Pair(scene=scene(replace(ROBOT, **actor)), alone=outcome(requests=asked("accepted", 60)), held=held)
 
     assert [name_exception(harm, pair) for harm in find_harms(pair)] == [name]
 
@@ -149,33 +144,33 @@ def test_the_whole_preset_surges_a_single_replica_only_if_it_is_a_server(worker,
 
 @pytest.mark.parametrize(("findings", "code"), [((), 0), (("web is down",), 1)])
 def test_command_counts_exceptions_and_fails_on_anything_else(monkeypatch, capsys, findings, code):
-    excused = (ExcusedHarm("unseen notice", "web-0 loses 5 s"),)
+    excused = (ExcusedHarm("the drain gets further", "web-0 loses 5 s"),)
     result = Judgement(findings=findings, exceptions=excused, counts=Counter(), timeline="what happened")
     monkeypatch.setattr(command, "play_seeds", lambda *_, **__: [(1, result, [])])
 
     assert command.main(["--timeline"]) == code
     printed = capsys.readouterr().out
-    assert "1 exceptions: unseen notice" in printed
+    assert "1 exceptions: the drain gets further" in printed
     assert "what happened" in printed
 
 
 @pytest.mark.slow
 def test_bayplan_is_no_worse_and_saves_gaps():
-    results = {seed: judge_seed(seed) for seed in range(1, 25)}
+    results = {seed: judge_seed(seed, whole_preset=False) for seed in range(1, 25)}
 
     assert {seed: one.findings for seed, one in results.items() if one.findings} == {}
-    assert sum(one.counts["gaps saved"] for one in results.values()) > 0
+    assert sum(one.counts[PREVENTED] for one in results.values()) > 0
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 7))
+@pytest.mark.parametrize("seed", [*range(1, 7), 86, 213])
 def test_the_whole_preset_is_no_worse(seed):
-    assert judge_seed(seed, whole_preset=True).findings == ()
+    assert judge_seed(seed).findings == ()
 
 
 @pytest.mark.slow
 def test_a_seed_repeats_itself():
-    assert judge_seed(5) == judge_seed(5)
+    assert judge_seed(5, whole_preset=False) == judge_seed(5, whole_preset=False)
 
 
 @pytest.mark.slow
@@ -188,7 +183,7 @@ def test_both_runs_are_alike_if_no_caller_is_held(seed):
 
 @pytest.mark.slow
 def test_runs_notice_a_webhook_that_never_holds(monkeypatch):
-    assert judge(scene(KUBECTL)).counts["gaps saved"] == 1
+    assert judge(scene(KUBECTL)).counts[PREVENTED] == 1
     monkeypatch.setattr(answers, "_answer", lambda *_: answers.Answer("not-held", ""))
 
     assert judge(scene(KUBECTL)).findings == ("web is down for 10 s, expected no gap",)

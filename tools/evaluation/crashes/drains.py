@@ -16,7 +16,9 @@ from simulator.services import OWN
 from sources.kube.api import StatusError
 from sources.kube.listing import LEADER
 
-DRAIN: Final = "kubectl-drain"  # the user
+DRAIN: Final = "kubectl-drain"
+_KURED: Final = "system:serviceaccount:ops:kured"
+DRAINERS: Final = frozenset({DRAIN, _KURED})  # the users
 _RETRY_EVERY: Final = 5
 _RENEWED_WITHIN: Final = 5.0  # seconds; a leader whose Lease is older is dead or frozen
 
@@ -37,12 +39,13 @@ class Drainer:
         return any(map(self._pods_on, self._draining))
 
     def drain(self, node: str, *, timeout: float, by_hand: bool = False) -> None:
-        """Cordon a node for `timeout` seconds, and evict its pods. With `by_hand`, the cordon shows kubectl's name."""
+        """Cordon a node for `timeout` seconds, and evict its pods. That is kubectl with `by_hand`, and else kured."""
         self.counts["drains"] += 1
+        if node not in self._draining:  # a second cordon writes nothing
+            self._cordon(node, cordoned=True, by_hand=by_hand)
         self._draining.append(node)
-        self._cordon(node, cordoned=True, by_hand=by_hand)
         for after in range(1, int(timeout), _RETRY_EVERY):
-            self._server.clock.call_after(after, partial(self._evict_all, node))
+            self._server.clock.call_after(after, partial(self._evict_all, node, DRAIN if by_hand else _KURED))
         self._server.clock.call_after(timeout, partial(self._end, node))
 
     def _end(self, node: str) -> None:
@@ -63,7 +66,7 @@ class Drainer:
         pods = active(self._server.peek("pods"))
         return [pod for pod in pods if pod["spec"].get("nodeName") == node and controller_of(pod)]
 
-    def _evict_all(self, node: str) -> None:
+    def _evict_all(self, node: str, user: str) -> None:
         """Ask for all pods at once, so that no replica of the webhook has seen one go when it answers for the next."""
         server, webhooks, pods = self._server, self.webhooks, self._pods_on(node)
         if pods and webhooks:
@@ -71,19 +74,18 @@ class Drainer:
         guarded, led = bool(webhooks and webhooks.guarding), self._is_led()
         for namespace, name in map(key_of, pods):
             if pod := server.find("pods", name, namespace):
-                revision, answer = server.version, self._evict(pod)
-                self.requests.append(
-                    DrainRequest(pod=pod, revision=revision, at=server.now(), answer=answer, guarded=guarded, led=led)
-                )
+                asked = partial(DrainRequest, pod=pod, revision=server.version, at=server.now())
+                answer = self._evict(pod, user)
+                self.requests.append(asked(answer=answer, guarded=guarded, led=led, is_named=user == _KURED))
         if pods and webhooks:
             webhooks.step()
 
-    def _evict(self, pod: Raw) -> Literal["granted", "held", "refused"]:
+    def _evict(self, pod: Raw, user: str) -> Literal["granted", "held", "refused"]:
         namespace, name = key_of(pod)
         path = f"/api/v1/namespaces/{namespace}/pods/{name}/eviction"
         body = {"metadata": {"name": name}, "deleteOptions": {"preconditions": {"uid": pod["metadata"]["uid"]}}}
         try:
-            self._server.connect(DRAIN).request("POST", path, body=body)
+            self._server.connect(user).request("POST", path, body=body)
         except StatusError as error:
             return "refused" if error.causes else "held"  # only a PDB's refusal names a cause
         return "granted"

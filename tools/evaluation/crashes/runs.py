@@ -20,7 +20,7 @@ from controlplane.soak.leftovers import is_open
 from controlplane.surges import AuditedSurge
 from evaluation.crashes.autoscalers import MemoryAutoscalers
 from evaluation.crashes.disturbances import LASTS, Disturbances
-from evaluation.crashes.drains import DRAIN, Drainer
+from evaluation.crashes.drains import DRAINERS, Drainer
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import EXPLAINED_BY_DEATH, LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
 from evaluation.crashes.webhooks import Webhooks
@@ -120,7 +120,7 @@ def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> Crash
         cluster.install_extender(policy())
         for app in dice.sample(_APPS, 2):
             autoscalers.add(app, app, phase=dice.random())
-        for user in (DRAIN, GIVE_BACK):
+        for user in (*DRAINERS, GIVE_BACK):
             server.faults.add(log, user=user, times=math.inf)
         successors = *[policy()] * 5, policy(enforces=False), policy(paused=True), policy(surges=False)
         with closing(Deschedulers(cluster, successors, dice, log, most_writes=most_writes)) as deschedulers:
@@ -192,7 +192,7 @@ def _rules(users: frozenset[str], held: frozenset[str]) -> AuditRules:
         cluster=_LIMITS["cluster"],
         window=_WINDOW - 1,  # records have whole seconds
         users=users,
-        outsiders=frozenset({DRAIN}),
+        outsiders=DRAINERS,
         longest_surge=_LONGEST_SURGE,
         held=held,
         longest_hold=_LONGEST_HOLD,

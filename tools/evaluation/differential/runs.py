@@ -115,6 +115,9 @@ def _populate(cluster: SimulatedCluster, scene: Scene) -> None:
         labels = {key: value for one in scene.actors if one.node == name for key, value in one.labels.items()}
         if used + free:
             server.put(merged(node(name, cores=used + free), {"metadata": {"labels": labels}}))
+    switched_off = {one.node for one in scene.actors if one.notice < math.inf}
+    if all(one["metadata"]["name"] in switched_off for one in server.peek("nodes")):  # Bayplan must run somewhere
+        server.put(merged(node("system", cores=1), {"spec": {"taints": [{"key": "system", "effect": "NoSchedule"}]}}))
     for workload in scene.workloads:
         server.put(*_manifests(workload))
         pending = [pod["metadata"]["name"] for pod in server.peek("pods") if not pod["spec"].get("nodeName")]

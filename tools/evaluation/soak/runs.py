@@ -17,7 +17,7 @@ from controlplane.soak.leftovers import is_open
 from controlplane.soak.moves import AuditedMove, clock
 from controlplane.soak.unlisted import Unlisted
 from evaluation.crashes.autoscalers import MemoryAutoscalers
-from evaluation.crashes.drains import DRAIN, Drainer
+from evaluation.crashes.drains import DRAINERS, Drainer
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import RequestLog
 from evaluation.crashes.webhooks import Webhooks
@@ -158,7 +158,7 @@ def run(
         log = RequestLog(stage.server)
         autoscalers, drainer, history = MemoryAutoscalers(stage.server), Drainer(stage.server), _History(stage)
         stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
-        for user in (DRAIN, GIVE_BACK):
+        for user in (*DRAINERS, GIVE_BACK):
             stage.server.faults.add(log, user=user, times=math.inf)
         apps = populate(stage, dice)
         disturbances = Disturbances(stage, apps, drainer)
@@ -212,7 +212,7 @@ def _rules(stage: Stage, drainer: Drainer, *, optional: bool) -> SoakRules:
         apart=APART,
         rule_limits=RULE_LIMITS if optional else {},
         users=frozenset({*stage.users, GIVE_BACK}),
-        outsiders=frozenset({DRAIN}),
+        outsiders=DRAINERS,
         held=held_pods(drainer.requests),
         longest_hold=HOLDS.long_deadline,
     )
