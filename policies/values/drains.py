@@ -141,6 +141,8 @@ class EvictionHold:
     grace_seconds: int | None = None  # if the caller has set a grace period
     release_by: float = 0.0  # for a spot node's notice to leave the pod its grace period; 0 without a notice
     stranded: str = ""  # another workload that is down until the drain ends
+    attempt: int | None = None  # this and the next are only in the holds of 0.3.0, and decide nothing
+    impatient: bool | None = None
     observed: bool = False
 
     phase: HoldPhase = HoldPhase.WAITING

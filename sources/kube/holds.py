@@ -56,6 +56,8 @@ def _encode_spec(hold: EvictionHold) -> dict[str, Any]:
         "gracePeriodSeconds": hold.grace_seconds,
         "releaseBy": hold.release_by or None,
         "stranded": hold.stranded or None,
+        "attempt": hold.attempt,
+        "impatient": hold.impatient,
         "mode": "observe" if hold.observed else "enforce",
     }
 
@@ -102,6 +104,8 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         grace_seconds=spec.get("gracePeriodSeconds"),
         release_by=float(spec.get("releaseBy") or 0),
         stranded=spec.get("stranded") or "",
+        attempt=spec.get("attempt"),
+        impatient=spec.get("impatient"),
         observed=spec.get("mode") == "observe",
         phase=decode_enum(HoldPhase, status.get("phase"), HoldPhase.PASSING),
         changed_at=float(status.get("changedAt") or 0),

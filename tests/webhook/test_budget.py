@@ -35,7 +35,7 @@ def test_a_replica_steps_down_if_it_delays_a_drain_in_vain(policy, replicas, spa
         site.cordon(by="kubectl")
         site.run(1)
         for name in names[:evicted]:
-            site.refusal(name, "admin", "default" if name.startswith("web") else OWN)
+            site.refusal(name, "admin", "default" if name.startswith("web") else OWN, deleteOptions={})
 
         def steps_down_after(seconds):
             site.run(seconds)

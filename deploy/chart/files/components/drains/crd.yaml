@@ -65,6 +65,8 @@ spec:
               gracePeriodSeconds: {type: integer, description: "The grace period of the request, if it has one."}
               releaseBy: {type: number, description: "When the pod must be let go, if a spot node's notice is running."}
               stranded: {type: string, description: Another workload that is down until the drain ends.}
+              attempt: {type: integer, description: "Set only by 0.3.0: how many drains in a row had asked for the pod."}
+              impatient: {type: boolean, description: "Set only by 0.3.0: whether the caller had stopped at this refusal."}
               mode:
                 type: string
                 enum: [observe, enforce]
