@@ -16,7 +16,7 @@ from aiohttp import web
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
 from sources.listening import is_wildcard, listen
-from sources.loopback import is_loopback_request
+from sources.loopback import REMARKS_WITHHELD, is_loopback_request
 from webhook.connections import Connection, IdleCloser
 from webhook.pauses import keep_pauses_short
 from webhook.service import WebhookService
@@ -135,19 +135,19 @@ async def _report(service: WebhookService, request: web.BaseRequest) -> web.Resp
 
 
 def _admin_page(service: WebhookService, request: web.BaseRequest) -> web.Response:
+    trusted = is_loopback_request(request.remote, request.headers.get("Host", ""))
     match request.path:
         case "/healthz":
             answer = service.liveness.check()
             if not answer.failing:
                 return web.Response(text="ok\n")
-            trusted = is_loopback_request(request.remote, request.headers.get("Host", ""))
             return web.json_response(answer.as_json(with_messages=trusted), status=answer.status)
         case "/readyz":
             why = service.why_unready()
             state = {
                 "ready": why is None,
                 "reason": why or "",
-                "troubles": service.troubles(),
+                "troubles": service.troubles() if trusted else service.troubles() and [REMARKS_WITHHELD],
                 "policyHash": service.policy_hash,
             }
             return web.json_response(state, status=HTTPStatus.SERVICE_UNAVAILABLE if why else HTTPStatus.OK)

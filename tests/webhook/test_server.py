@@ -346,7 +346,9 @@ def test_liveness_fails_while_a_task_keeps_crashing(monkeypatch):
         waiting.wait_until(fails_a_little_later, "the probe to fail", interval=0.02)
         (task,) = probe(port)[1]["failingTasks"]
         assert (task["task"], task["message"]) == ("policy", PRIVATE_POD)
-        assert PRIVATE_POD not in str(probe(port, host="10.0.0.1"))
+        assert PRIVATE_POD in str(probe(port, "/readyz"))
+        for path in ("/healthz", "/readyz", "/metrics"):
+            assert PRIVATE_POD not in str(probe(port, path, host="remote.invalid"))
         assert served.admin.metric("bayplan_webhook_task_crashes_total", task="policy") >= 5
 
         broken.clear()
