@@ -14,6 +14,7 @@ from extender.replica_state import ReplicaState
 from policies.values.signals import Freshness
 from policies.values.status import STALE, CauseKind, State
 from sources.policy_file import PolicyFile
+from sources.prometheus.open_moves_metric import oldest_open_move
 from sources.prometheus.totals_metric import TotalsCollector
 from sources.prometheus.usage_metric import UsageCollector
 from sources.runtime import Clock
@@ -281,6 +282,7 @@ class Gauges(Collector):
         for labels, count in sorted(records.items()):
             evictions.add_metric(labels, count)
         yield evictions
+        yield oldest_open_move(self._memory.ledger.all())
         totals = CounterMetricFamily(
             "bayplan_descheduler",
             "The descheduler's counters, which also cover CronJob runs. For example, what=refusals and of=pdb "

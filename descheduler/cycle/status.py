@@ -30,15 +30,12 @@ from policies.values.cluster import ready_for
 from policies.values.evictions import EvictionRecord, Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
 from policies.values.messages import cause_of, with_cause
-from policies.values.records import may_count
+from policies.values.records import lacks_outcome, may_count
 from policies.values.signals import Freshness, Grid, SignalHistory
 from policies.values.status import WAITS_FOR_REPLICA, CauseKind, State, Status
 from sources.kube.api import KubeApi, may_evict
 from sources.runtime import Clock
 from sources.signals.reader import first_and_count
-
-_EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
-
 
 _KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, overloaded_nodes.NO_HISTORY: CauseKind.NO_HISTORY}  # by rail
 _ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs
@@ -241,9 +238,7 @@ def record_cycle(metrics: Metrics, state: CycleState, result: CycleResult, *, co
     _count_benefits(metrics, result)
     _record_inputs(metrics, state)
     _budgets(metrics, context)
-    metrics.namespace_stopped.clear()
-    for namespace in stopped_namespaces(context):
-        metrics.namespace_stopped.labels(namespace).set(1)
+    metrics.namespace_stopped.set(bool(stopped_namespaces(context)))
     paused = is_paused(state.policy, state.controls)
     metrics.enforcing.set(float(not state.observing and not paused))
     metrics.show_state(None if result.status is None else result.status.state)
@@ -274,6 +269,7 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
     metrics.unreadable.clear()
     for kind in cycle_state.cluster.unreadable:
         metrics.unreadable.labels(kind).set(1)
+    metrics.open_moves = cycle_state.ledger.records.where(lacks_outcome)
     states_seen = cycle_state.ledger.records.derive(_count_states)
     for state in RecordState:
         metrics.records.labels(state).set(states_seen[state])
@@ -300,13 +296,10 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
         if line.answer_kind and line.kind is not DecisionKind.SURGING:
             mode = "observe" if line.kind is DecisionKind.OBSERVED else result.mode
             metrics.evictions.labels(line.rule, _ANSWER_LABELS.get(line.answer_kind, line.answer_kind), mode).inc()
-        if line.kind in _EVICTIONS:
-            metrics.workload_evicted(line.workload)
     for record in result.moves:
         metrics.surges.labels(record.rule, surge_of(record).cause or "done").inc()
         if record.counts:
             metrics.evictions.labels(record.rule, AnswerKind.ACCEPTED, "enforce").inc()
-            metrics.workload_evicted(record.workload)
     for record, seen in result.landed:
         metrics.outcomes.labels(record.rule, seen.landing).inc()
         if (on := landed_on(record, seen)) is not None:

@@ -26,7 +26,7 @@ from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import SETTLES_AFTER, Action, EvictionRecord, Landing, RecordState, Refusal, Verification
 from policies.values.index import ClusterIndex
-from policies.values.records import Records, as_records
+from policies.values.records import Records, as_records, lacks_outcome
 from policies.values.surges import Cause
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
@@ -38,7 +38,6 @@ _LOG: Final = logging.getLogger("descheduler.ledger")
 OBSERVED_PREFIX: Final = "observed-"
 
 type StillRuns = Callable[[EvictionRecord], bool | None]
-_WITHOUT_OUTCOME: Final = frozenset({RecordState.INTENT, RecordState.UNKNOWN})
 _MERGE: Final = "application/merge-patch+json"
 _WRITE_SECONDS: Final = 5.0
 _SETTLE_EVERY: Final = 5.0
@@ -229,12 +228,8 @@ def period_of(raw: Mapping[str, Any]) -> int | None:
     return int(label) if label.isdecimal() and str(int(label)) == label else None
 
 
-def _lacks_outcome(record: EvictionRecord) -> bool:
-    return record.state in _WITHOUT_OUTCOME
-
-
 def _is_final(record: EvictionRecord) -> bool:
-    return not _lacks_outcome(record) and not is_open(record)
+    return not lacks_outcome(record) and not is_open(record)
 
 
 @dataclass(frozen=True)
@@ -462,7 +457,7 @@ class LedgerStore:
         `runs` returns whether a record's pod is still running, or None if the pod could not be read.
         """
         # A write that seemed to fail may have been stored, so an unwritten outcome can be in any state.
-        doubtful = ledger.records if self._unwritten else ledger.records.where(_lacks_outcome)
+        doubtful = ledger.records if self._unwritten else ledger.records.where(lacks_outcome)
         settled_records = [self._settle(record, runs) for record in doubtful]
         return replace(ledger, records=ledger.records.updated(settled_records))
 
@@ -476,7 +471,7 @@ class LedgerStore:
             return self.conclude(
                 record, EvictionAnswer(AnswerKind.NOT_CALLED, "the request to create the record got no response")
             )
-        if _lacks_outcome(record) and record.name in self._called:
+        if lacks_outcome(record) and record.name in self._called:
             return self._settle_call(record, runs)
         return record
 

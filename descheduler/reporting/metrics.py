@@ -1,7 +1,6 @@
 """The descheduler's Prometheus metrics.
 
-Cardinality is bounded. The labels for rails, rules, Eviction API responses and landings have fixed sets of values, and
-workloads beyond the first thousand are counted as `other`.
+Any pod can read them, so no label names a namespace, a workload or a pod.
 """
 
 from collections.abc import Mapping, Sequence
@@ -10,20 +9,19 @@ from typing import Final
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 from prometheus_client.exposition import generate_latest
 
-from policies.values.cluster import WorkloadRef
 from policies.values.drains import EvictionHold, HoldPhase
+from policies.values.evictions import EvictionRecord
 from policies.values.handover import ClosedNode
 from policies.values.service_states import ServiceState, state_of
 from policies.values.signals import Freshness
 from policies.values.status import State
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from sources.prometheus.health_metric import CrashCollector, GuardedCollector
+from sources.prometheus.open_moves_metric import oldest_open_move
 from sources.prometheus.totals_metric import TotalsCollector
 from sources.prometheus.usage_metric import UsageCollector
 from sources.runtime import Health
 
-_MOST_WORKLOADS: Final = 1000
-OTHER: Final = "other"
 _CYCLE_BUCKETS: Final = (0.05, 0.1, 0.2, 0.35, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0, 60.0)
 
 
@@ -34,9 +32,10 @@ class Metrics:
         health = health or Health()
         self.registry = CollectorRegistry()
         self.totals = TotalsCollector()
-        self.registry.register(GuardedCollector(health, UsageCollector("descheduler").collect, self.totals.collect))
+        self.open_moves: Sequence[EvictionRecord] = ()
+        groups = UsageCollector("descheduler").collect, self.totals.collect, lambda: [oldest_open_move(self.open_moves)]
+        self.registry.register(GuardedCollector(health, *groups))
         self.registry.register(CrashCollector("descheduler", health))
-        self._workloads: set[str] = set()
         self._counters()
         self._gauges()
 
@@ -84,12 +83,6 @@ class Metrics:
         )
         self.overload_added = counter(
             "overload_added_seconds", "Node-seconds of overload that moves added.", "rule", "resource"
-        )
-        self.workload_evictions = counter(
-            "workload_evictions",
-            "Evictions by workload. Workloads beyond the first 1,000 are counted as other.",
-            "namespace",
-            "workload",
         )
         self.surges = counter(
             "surges",
@@ -159,9 +152,7 @@ class Metrics:
         self.records = gauge("records", "EvictionRecords, by state.", "state")
         self.unreadable = gauge("unreadable", "1 for each resource kind that could not be listed.", "kind")
         self.namespace_stopped = gauge(
-            "namespace_stopped",
-            "1 for each namespace in which evictions have stopped, because pods do not start.",
-            "name",
+            "namespace_stopped", "1 while evictions have stopped in a namespace, because its pods do not start."
         )
         self.policy_changes = gauge(
             "policy_changes", "Changes of the policy since the process started: taken or refused.", "result"
@@ -185,7 +176,8 @@ class Metrics:
             self.totals.show(None, now=0.0)
             for by_label in (self.signal_age, self.signal_state, self.signal_failed, self.unreadable, self.budget_used):
                 by_label.clear()
-            self.namespace_stopped.clear()
+            self.open_moves = ()
+            self.namespace_stopped.set(0)
             self.candidates.set(0)
             self.evictable.set(0)
 
@@ -212,15 +204,6 @@ class Metrics:
         self.ended_holds.labels(hold.drainer, hold.outcome).inc()
         if hold.gap is not None:
             self.drain_gaps.labels(hold.outcome).inc(hold.gap)
-
-    def workload_evicted(self, ref: WorkloadRef | None) -> None:
-        """Count an eviction for a workload. Workloads beyond the first thousand are counted as `other`."""
-        name = "" if ref is None else str(ref)
-        if ref is None or (name not in self._workloads and len(self._workloads) >= _MOST_WORKLOADS):
-            self.workload_evictions.labels(OTHER, OTHER).inc()
-            return
-        self._workloads.add(name)
-        self.workload_evictions.labels(ref.namespace, f"{ref.kind}/{ref.name}").inc()
 
     def saw_signal(self, signal: str, states: Mapping[Freshness, int], age: float | None) -> None:
         """Set one signal's gauges: objects by state, and the largest sample age (None if unknown)."""

@@ -43,6 +43,11 @@ def is_observed(record: EvictionRecord) -> bool:
     return record.state is RecordState.OBSERVED
 
 
+def lacks_outcome(record: EvictionRecord) -> bool:
+    """Return whether a move is under way, or its eviction request has had no answer."""
+    return record.state in {RecordState.INTENT, RecordState.UNKNOWN}
+
+
 def may_count(record: EvictionRecord) -> bool:
     """Return False for a plain refusal. It moved no pod and started none, so no limit counts it."""
     return record.state is not RecordState.REFUSED or record.uses_limits

@@ -191,3 +191,13 @@ def test_a_stopped_namespace_is_exported_for_a_cronjob(memory: ReplicaState) -> 
 def test_a_report_without_totals_has_none() -> None:
     assert decode_totals({}) == {}
     assert decode_totals({"status": None}) == {}
+
+
+def test_the_oldest_move_without_an_outcome_is_exported(memory: ReplicaState) -> None:
+    memory.ledger.put(make_record(name="ended", at=NOW - 900))
+    assert value(memory, "descheduler_oldest_open_move_timestamp_seconds") is None
+
+    memory.ledger.put(make_record(name="unanswered", at=NOW - 600, state=RecordState.UNKNOWN))
+    memory.ledger.put(make_record(name="asking", at=NOW - 1, state=RecordState.INTENT))
+
+    assert value(memory, "descheduler_oldest_open_move_timestamp_seconds") == NOW - 600

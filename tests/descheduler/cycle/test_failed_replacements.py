@@ -150,7 +150,7 @@ def test_other_namespaces_move_on_until_a_replacement_fails_there_too():
     status = site.server.all("deschedulerreports")[0]["status"]
     assert (status["state"], status["causeKind"]) == ("acting", "namespace-stopped")
     assert "moves are stopped in default by pods-not-starting" in status["cause"]
-    assert process.metrics.registry.get_sample_value("bayplan_descheduler_namespace_stopped", {"name": "default"}) == 1
+    assert process.metrics.registry.get_sample_value("bayplan_descheduler_namespace_stopped") == 1
 
     assert run(site, DAY)["two-0"] == "pods-not-starting"
     assert site.server.all("deschedulerreports")[0]["status"]["state"] == "stopped"

@@ -20,7 +20,6 @@ def test_fc_082_events_and_counters_name_policy_reason_source_and_destination() 
     assert told["Pod/web-0"].startswith("default/web-0 evicted from n1 to n2. Rule buoyancy: ")
     assert told["Pod/web-0"].endswith("(policy abc)")
     assert process.count("decisions_total", rule="buoyancy", decision="evicted") == 1
-    assert process.count("workload_evictions_total", namespace="default", workload="Deployment/web") == 1
 
 
 def test_a_refusal_names_its_rail_in_log_event_and_metric(caplog: pytest.LogCaptureFixture) -> None:

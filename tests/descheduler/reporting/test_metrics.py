@@ -3,7 +3,6 @@
 import math
 
 from descheduler.reporting.metrics import Metrics
-from policies.values.cluster import WorkloadRef
 from policies.values.signals import Freshness
 from tests.reported_services import KNOWN
 
@@ -29,18 +28,6 @@ def test_two_processes_in_one_interpreter_do_not_share_series() -> None:
     first.leader.set(1)
 
     assert (value(first, "leader"), value(second, "leader")) == (1, 0)
-
-
-def test_fc_082_evictions_are_counted_by_workload_with_a_bounded_number_of_series() -> None:
-    metrics = Metrics()
-
-    for number in range(1005):
-        metrics.workload_evicted(WorkloadRef("Deployment", "shop", f"web-{number}"))
-    metrics.workload_evicted(WorkloadRef("Deployment", "shop", "web-0"))
-    metrics.workload_evicted(None)
-
-    assert value(metrics, "workload_evictions_total", namespace="shop", workload="Deployment/web-0") == 2
-    assert value(metrics, "workload_evictions_total", namespace="other", workload="other") == 6
 
 
 def test_a_signal_shows_its_states_and_an_unknown_age_as_nan() -> None:

@@ -73,11 +73,8 @@ spec:
     - alert: BayplanEvictionUnknown
       annotations: {summary: "A move or an eviction request has had no outcome for 30 minutes"}
       labels: {severity: warning}
-      # Moves under way are `Intent` too. While moves keep ending, they only overlap, and are not stuck.
-      expr: >-
-        sum(bayplan_eviction_records{state=~"Intent|Unknown"})
-        > (max(bayplan_descheduler_detached_pods) and sum(increase(bayplan_descheduler_surges_total[10m])) > 0 or vector(0))
-      for: 30m
+      expr: time() - min(bayplan_descheduler_oldest_open_move_timestamp_seconds) > 30 * 60
+      for: 5m  # a slow starter's rollback may begin after 30 minutes
     # What to do: Run `bayplan plan show`, and look up the reason.
     - alert: BayplanPlansFail
       annotations: {summary: "Most plans in the last day failed; see bayplan_descheduler_plan_ends_total (Deployment only)"}

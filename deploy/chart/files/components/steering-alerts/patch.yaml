@@ -34,13 +34,6 @@
     sum(increase(bayplan_descheduler_outcomes_total{outcome=~"Returned|TimedOut"}[6h]))
     > (sum(increase(bayplan_descheduler_outcomes_total{outcome="Moved"}[6h])) or vector(0))
 
-- {op: test, path: /spec/groups/0/rules/9/alert, value: BayplanEvictionUnknown}
-- op: replace
-  path: /spec/groups/0/rules/9/expr
-  value: >-
-    sum(bayplan_descheduler_records{state=~"Intent|Unknown"} and ignoring (state) bayplan_descheduler_leader == 1)
-    > (max(bayplan_descheduler_detached_pods) and sum(increase(bayplan_descheduler_surges_total[10m])) > 0 or vector(0))
-
 # Both webhooks export this metric, and one must not hide the other's absence.
 - {op: test, path: /spec/groups/0/rules/13/alert, value: BayplanWebhookDown}
 - op: replace
