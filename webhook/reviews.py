@@ -14,7 +14,6 @@ from webhook.routes import Route
 
 _LOG: Final = logging.getLogger("webhook.reviews")
 _LOG_EVERY: Final = 10.0  # seconds; a fault would repeat with every request
-_LONGEST_NAME: Final = 1024  # it is stored, and anybody in the cluster may have sent it
 
 
 class ReviewEndpoint:
@@ -49,8 +48,6 @@ class ReviewEndpoint:
         if operation != "CREATE" or kind not in self._route.kinds:
             got = (operation, kind)
             raise ValueError(f"expected a review of a new {self._route.kinds[0]}, got {got!r:.100}")
-        if len(request["userInfo"].get("username") or "") > _LONGEST_NAME:
-            raise ValueError(f"expected a user name of at most {_LONGEST_NAME} characters")
 
     def _allow(self, uid: str, cause: str) -> bytes:
         self._failures[cause].inc()

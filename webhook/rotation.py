@@ -7,8 +7,8 @@ Each certificate has a CA of its own, whose key is never stored. If the `caBundl
 --force`, the next poll restores it, and calls pass unreviewed until then. If the Secret is deleted, running replicas
 keep their certificate, but new ones stay unready until the manifests are applied again.
 
-With cert-manager, none of this runs. A replica then does not read the configuration, so only `bayplan doctor`, and not
-`/readyz`, can tell whether the `caBundle` is right.
+With cert-manager, none of this runs. Only `bayplan doctor`, and not `/readyz`, can then tell whether the `caBundle` is
+right.
 """
 
 import logging

@@ -15,8 +15,9 @@ _REGISTRATIONS: Final = "/apis/admissionregistration.k8s.io/v1"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Route:
-    """A URL path, and the kinds of object whose creation it reviews.
+    """A webhook, and the kinds of object whose creation it reviews.
 
+    `path` is the public beginning of its secret URL path, and names it in metrics and logs.
     `configuration` is the API path of the object that calls it. `certificates` names the Secret for self-made ones.
     """
 

@@ -4,7 +4,6 @@ import asyncio
 import logging
 import signal
 import ssl
-import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -109,7 +108,7 @@ async def _answer(
 
 async def _review(service: WebhookService, listeners: Listeners, request: web.BaseRequest) -> web.Response:
     """Answer a call. The API server takes any status but 200 for a failure, which its `failurePolicy` ignores."""
-    if request.path != service.route.path or request.method != "POST":
+    if not service.path.matches(request.path) or request.method != "POST":
         raise web.HTTPNotFound
     if request.content_type != _JSON:
         raise web.HTTPUnsupportedMediaType
@@ -118,8 +117,6 @@ async def _review(service: WebhookService, listeners: Listeners, request: web.Ba
             body = await request.read()  # 413 above 1 MiB
     except OSError:  # too slow, or gone
         raise web.HTTPRequestTimeout from None
-    if request.remote:
-        service.callers.note(request.remote, time.monotonic())
     return web.Response(body=await service.endpoint.answer(body), content_type=_JSON)
 
 
@@ -151,8 +148,6 @@ def _admin_page(service: WebhookService, request: web.BaseRequest) -> web.Respon
                 "policyHash": service.policy_hash,
             }
             return web.json_response(state, status=HTTPStatus.SERVICE_UNAVAILABLE if why else HTTPStatus.OK)
-        case "/callers":
-            return web.json_response({"callers": service.callers.addresses(time.monotonic())})
         case "/metrics":
             headers = {"Content-Type": CONTENT_TYPE_LATEST}
             return web.Response(body=generate_latest(service.metrics.registry), headers=headers)

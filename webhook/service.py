@@ -1,4 +1,4 @@
-"""One replica without its listeners: its reviewer, certificates and the threads that keep them going."""
+"""One replica without its listeners: its reviewer, certificates, secret path and the threads that keep them going."""
 
 import logging
 import threading
@@ -14,12 +14,12 @@ from sources.liveness import Liveness
 from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector, GuardedCollector
 from sources.runtime import Clock, Health, SystemClock, supervise
-from webhook.callers import RecentCallers
 from webhook.metrics import StateCollector, WebhookMetrics
 from webhook.reviewer import ReviewerDependencies
 from webhook.reviews import ReviewEndpoint
 from webhook.rotation import LIFETIME, OwnCertificates
 from webhook.routes import DRAINS, Route
+from webhook.secret_path import SecretPath, without_secrets
 from webhook.tls import CertificateFiles, CertificateSource, ServerTls
 
 _LOG: Final = logging.getLogger("webhook.service")
@@ -45,7 +45,7 @@ class WebhookService:
 
     def __init__(self, api: KubeApi, policy: PolicyFile, settings: WebhookSettings) -> None:
         self.leaving = False
-        self.callers = RecentCallers()
+        self.path = SecretPath(api, settings.route)
         self.metrics = WebhookMetrics()
         self.tls = ServerTls(settings.client_ca)
         self._policy = policy
@@ -53,7 +53,7 @@ class WebhookService:
         self.liveness = Liveness(self._health)
         self._stop = threading.Event()
         self._writers: list[threading.Thread] = []
-        self.route = route = settings.route
+        route = settings.route
         self._reviewer = reviewer = route.reviewer(
             ReviewerDependencies(
                 api=api,
@@ -66,7 +66,7 @@ class WebhookService:
             )
         )
         self._certificates = self._choose_certificates(api, settings)
-        self._certificate_trouble = ""
+        self._refresh_troubles = {"certificate": "", "secret path": ""}
         self.endpoint = ReviewEndpoint(route, reviewer, self.metrics)
         state = StateCollector(self.tls, route.path, reviewer, lambda: not self.why_unready())
         self.metrics.registry.register(GuardedCollector(self._health, state.collect))
@@ -81,7 +81,8 @@ class WebhookService:
         """Start the background threads."""
         self._reviewer.watch.start(self._stop)
         self._supervise("policy", self._policy.run)
-        self._supervise("certificates", self._keep_certificates)
+        self._supervise("certificates", partial(self._keep, "certificate", self._certificates.refresh))
+        self._supervise("path", partial(self._keep, "secret path", self.path.refresh))
         self._writers = [self._supervise(name, task) for name, task in self._reviewer.tasks().items()]
 
     def close(self) -> None:
@@ -106,6 +107,8 @@ class WebhookService:
             return "the certificate has expired"
         if not self._certificates.trusted:
             return "the certificate's CA is not in the caBundle"
+        if not self.path.is_known:
+            return "the webhook's configuration has no secret path"
         # A blind replica would let requests pass that the other one would act on.
         return "the caches are not synced" if watch.troubles() else None
 
@@ -113,7 +116,8 @@ class WebhookService:
         """Return everything that is wrong, whether or not it makes the replica unready."""
         unread = (f"{kind}: {why}" for kind, why in self._reviewer.watch.troubles().items())
         rejected = self._policy.trouble and "the policy file is invalid"
-        found = (self._certificate_trouble, rejected, *unread, *self._reviewer.troubles(), *self._health.troubles())
+        stale = self._refresh_troubles.values()
+        found = (*stale, rejected, *unread, *self._reviewer.troubles(), *self._health.troubles())
         return [trouble for trouble in found if trouble]
 
     def _choose_certificates(self, api: KubeApi, settings: WebhookSettings) -> CertificateSource:
@@ -129,18 +133,18 @@ class WebhookService:
             lifetime=settings.lifetime,
         )
 
-    def _keep_certificates(self, stop: threading.Event) -> None:
+    def _keep(self, what: str, refresh: Callable[[], float], stop: threading.Event) -> None:
         pause = 0.0
         while not stop.wait(pause):
             try:
-                pause = self._certificates.refresh()
+                pause = refresh()
                 trouble = ""
             except (ApiError, OSError, ValueError) as error:
                 pause = _RETRY_AFTER
-                trouble = f"failed to refresh the certificate: {error}"
-                if trouble != self._certificate_trouble:
+                trouble = without_secrets(f"failed to refresh the {what}: {error}")
+                if trouble != self._refresh_troubles[what]:
                     _LOG.warning("%s", trouble)
-            self._certificate_trouble = trouble
+            self._refresh_troubles[what] = trouble
 
     def _supervise(self, name: str, run: Callable[[threading.Event], None]) -> threading.Thread:
         task = partial(run, self._stop)

@@ -67,7 +67,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
     if installation.serves_drains and not is_extended(installation.find(FENCE_PATH)):
         finding = error if installation.policy.acts else warning
         yield finding(f"no replacement can start for a drain: {_NO_FENCE}", REAPPLY)
-    for account in (webhook.account for webhook in installation.webhooks if not webhook.option("--tls-dir")):
+    for account in (webhook.account for webhook in installation.webhooks):
         why = why_unfenced(installation, account, fence="bayplan-webhook-certificates")
         if why:
             yield error(f"{account} may change any field of its webhook configuration: {why}", REAPPLY)

@@ -273,12 +273,8 @@ class InstallationReader:
         """Return the `/readyz` of a service's running pods by name. It is empty for a pod that does not answer."""
         if service == EXTENDER:
             return {replica.name: replica.readyz for replica in self.replicas}
-        return self.pages_of(service, "/readyz")
-
-    def pages_of(self, service: str, path: str) -> dict[str, Mapping[str, Any]]:
-        """Return an admin page of a service's running pods by name. It is empty for a pod that does not answer."""
         pods = find_replicas(self.api, self.namespace, service=service)
-        return read_readiness(self.get_page, [pod for pod in pods if pod.phase == "Running"], path)
+        return read_readiness(self.get_page, [pod for pod in pods if pod.phase == "Running"])
 
     @property
     def report_status(self) -> Raw:

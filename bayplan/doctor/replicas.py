@@ -101,14 +101,12 @@ def _unusable(pod: ExtenderPod, path: str, page: AdminPage) -> ReplicaStatus:
     return ReplicaStatus(name=pod.name, failure=failure, is_own_fault=page.status >= HTTPStatus.INTERNAL_SERVER_ERROR)
 
 
-def read_readiness(
-    get_page: GetPage, pods: Sequence[ExtenderPod], path: str = "/readyz"
-) -> dict[str, Mapping[str, Any]]:
-    """Return the body of each pod's `/readyz`, or another page, by its name, or an empty one if it does not answer."""
+def read_readiness(get_page: GetPage, pods: Sequence[ExtenderPod]) -> dict[str, Mapping[str, Any]]:
+    """Return the body of each pod's `/readyz` by its name, or an empty one if it does not answer."""
 
     def read(pod: ExtenderPod) -> tuple[str, Mapping[str, Any]]:
         try:
-            return pod.name, get_page(pod, path).json()
+            return pod.name, get_page(pod, "/readyz").json()
         except ApiError:
             return pod.name, {}
 

@@ -178,7 +178,7 @@ def _webhook_rights(container: InstalledContainer, own: str) -> Iterator[NeededR
     yield from _rights("list watch", _LEASES, namespace=own, name=PAUSE)
     if not container.option("--tls-dir"):
         yield from _rights("get patch", "secrets", namespace=own, name="bayplan-webhook-tls")
-        yield from _rights("get patch", f"validatingwebhookconfigurations.{_ADMISSION}", name="bayplan-drains")
+    yield from _rights("get patch", f"validatingwebhookconfigurations.{_ADMISSION}", name="bayplan-drains")
 
 
 def _steering_rights(container: InstalledContainer, policy: Policy, own: str) -> Iterator[NeededRight]:
@@ -187,7 +187,7 @@ def _steering_rights(container: InstalledContainer, policy: Policy, own: str) ->
     yield NeededRight("get", "pods", own)
     if not container.option("--tls-dir"):
         yield from _rights("get patch", "secrets", namespace=own, name="bayplan-steering-tls")
-        yield from _rights("get patch", f"mutatingwebhookconfigurations.{_ADMISSION}", name=CONFIGURATION)
+    yield from _rights("get patch", f"mutatingwebhookconfigurations.{_ADMISSION}", name=CONFIGURATION)
     if policy.steering.gates:
         yield from _rights("list watch", "pods")
         for namespace in policy.scope.namespaces.include or ("",):

@@ -89,7 +89,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
     for container in installation.running(STEERING):
         for needed, fence, what, fix in (
             (True, "leases", "its writes to Leases", REAPPLY),
-            (not container.option("--tls-dir"), "certificates", "its writes to its own configuration", REAPPLY),
+            (True, "certificates", "its writes to its own configuration", REAPPLY),
             (installation.policy.steering.gates, "gates", "the writes to pods that gates need", INSTALL_GATES),
         ):
             if not needed:

@@ -1,59 +1,50 @@
-"""Checks who may call the webhooks, and prints the `allowFrom` that fits the cluster."""
+"""Checks that a webhook's `allowFrom` admits every API server, which a single probe cannot show."""
 
-import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from ipaddress import ip_address, ip_network
 from typing import Final
 
-from bayplan.cluster.providers import find_provider
-from bayplan.doctor.caller_peers import AGENT, AGENT_LABELS, CallPaths, left_out, propose_peers
-from bayplan.doctor.findings import CannotCheckError, Finding, note, warning
-from bayplan.doctor.installation import STEERING, WEBHOOK, InstallationReader, InstalledContainer, Raw, title_of
-from bayplan.helm import VALUES_FILE, write_value
-from sources.kube.api import ApiError, Forbidden
+from bayplan.doctor.findings import Finding, warning
+from bayplan.doctor.installation import STEERING, WEBHOOK, InstallationReader, InstalledContainer, Raw
+from bayplan.helm import VALUES_FILE
+from sources.kube.api import Forbidden
 from sources.kube.decode.fields import label_selector
-from sources.kube.listing import list_raw, raw_pages
-from sources.kube.surge.fence import CILIUM_PATH
 
 _SECTIONS: Final = {WEBHOOK: "drains", STEERING: "steering"}  # in the chart's values
 _API_SERVERS: Final = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"
-_SYSTEM_PODS: Final = "/api/v1/namespaces/kube-system/pods"
-_MANUAL: Final = "docs/operate/security.md#restrict-who-may-call-the-webhooks"
 
 
 def check_callers(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
-    """Report a webhook that anyone may call, or that some API servers may not. Run it after the probe, a known call."""
-    for container in installation.containers:
-        if container.service != service:
-            continue
+    """Report a webhook that some API servers may not call."""
+    value = f"{_SECTIONS[service]}.allowFrom"
+    for container in (one for one in installation.containers if one.service == service):
         with suppress(Forbidden):  # advice must not change the exit code for a user with few rights
-            yield from _check(installation, container, service)
+            if (peers := _peers(installation, container)) and (omitted := _left_out(peers, _api_servers(installation))):
+                yield warning(
+                    f"`{value}` leaves out the API server at {', '.join(omitted)}, whose calls then fail",
+                    f"add each address to `{value}` in {VALUES_FILE}, or delete that value",
+                )
 
 
-def _check(installation: InstallationReader, container: InstalledContainer, service: str) -> Iterator[Finding]:
-    values = _SECTIONS[service]
-    verifies = container.option("--tls-client-ca")
-    is_open = f"any pod may call the {title_of(service)}, and so forge a review"
+def _peers(installation: InstallationReader, container: InstalledContainer) -> list[Raw]:
+    """Return those to whom NetworkPolicies limit the webhook's port, or none if anybody may connect."""
     if container.pod_spec.get("hostNetwork"):
-        if not verifies:
-            fix = f"`{values}.allowFrom` has no effect on the host's network: use a firewall, or `{values}.clientCA`"
-            yield note(is_open, f"{fix} ({_MANUAL})")
-        return
-    policies = _ingress_policies(installation, container)
+        return []
     rules = [
         rule
-        for network_policy in policies
+        for network_policy in _ingress_policies(installation, container)
         for rule in network_policy["spec"].get("ingress", ())
         if _opens_port(rule, container)
     ]
-    if policies and all(rule.get("from") for rule in rules):
-        if omitted := left_out([peer for rule in rules for peer in rule["from"]], _api_servers(installation)):
-            yield warning(
-                f"`{values}.allowFrom` leaves out the API server at {', '.join(omitted)}, whose calls then fail",
-                _advise(installation, container, service, enabled=True),
-            )
-    elif not verifies:
-        yield note(is_open, _advise(installation, container, service, enabled=bool(policies)))
+    return [peer for rule in rules for peer in rule["from"]] if all(rule.get("from") for rule in rules) else []
+
+
+def _left_out(peers: Sequence[Raw], api_servers: Sequence[str]) -> list[str]:
+    """Return the API servers that the peers omit. If they name none, the calls may come through a tunnel."""
+    networks = [ip_network(peer["ipBlock"]["cidr"], strict=False) for peer in peers if "ipBlock" in peer]
+    omitted = [address for address in api_servers if not any(ip_address(address) in network for network in networks)]
+    return omitted if len(omitted) < len(api_servers) else []
 
 
 def _ingress_policies(installation: InstallationReader, container: InstalledContainer) -> list[Raw]:
@@ -70,51 +61,6 @@ def _ingress_policies(installation: InstallationReader, container: InstalledCont
 def _opens_port(rule: Raw, container: InstalledContainer) -> bool:
     names = {"webhook", container.option("--port", "10250")}
     return any("port" not in port or str(port["port"]) in names for port in rule.get("ports") or [{}])
-
-
-def _advise(installation: InstallationReader, container: InstalledContainer, service: str, *, enabled: bool) -> str:
-    value = f"{_SECTIONS[service]}.allowFrom"
-    try:
-        proposal = propose_peers(_read_paths(installation, container, service))
-    except (ApiError, CannotCheckError) as problem:
-        return f"set `{value}` in {VALUES_FILE} ({_MANUAL}); what fits could not be worked out: {problem}"
-    if not proposal.peers:
-        return f"set `{value}` in {VALUES_FILE} by hand ({_MANUAL})\nrun `bayplan doctor` again\n{proposal.remark}"
-    steps = write_value(value, json.dumps(proposal.peers))
-    if not enabled:
-        steps += f"\n{write_value('networkPolicy.enabled', 'true')}"
-    evidence = (
-        "it admits all recent callers"
-        if proposal.confirmed
-        else "no call from another node has confirmed it, and a wrong list switches the webhook off"
-    )
-    return (
-        f"{steps}\n"
-        f"these are {proposal.remark}\n"
-        f"{evidence}; afterwards, `{installation.kubectl} rollout restart {container}` and run `bayplan doctor` again\n"
-        f"for client certificates instead, see {_MANUAL}"
-    )
-
-
-def _read_paths(installation: InstallationReader, container: InstalledContainer, service: str) -> CallPaths:
-    pages = installation.pages_of(service, "/callers")
-    calls: dict[str, list[str]] = {}
-    for pod in installation.pods_of(container):
-        callers = pages.get(pod["metadata"]["name"], {}).get("callers", ())
-        calls.setdefault(pod["spec"].get("nodeName", ""), []).extend(callers)
-    return CallPaths(
-        api_servers=_api_servers(installation),
-        nodes=list_raw(installation.api, "/api/v1/nodes").items,
-        system_pods=[
-            pod
-            for key in AGENT_LABELS
-            for page in raw_pages(installation.api, _SYSTEM_PODS, select={"labelSelector": f"{key}={AGENT}"})
-            for pod in page.items
-        ],
-        calls=calls,
-        provider=find_provider(installation.cluster(), installation.server_version),
-        cilium=installation.find(CILIUM_PATH) is not None,
-    )
 
 
 def _api_servers(installation: InstallationReader) -> list[str]:

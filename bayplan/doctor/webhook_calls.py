@@ -24,17 +24,25 @@ def infer_cause(
 ) -> tuple[str, str]:
     """Return the likely cause of a failed call, and its fix. `values` is the webhook's section in the chart."""
     client = entry["clientConfig"]
-    port = container.option("--port", "10250")
     service = client.get("service")
-    issuer = installation.kubectl + (
-        " describe certificates" if container.option("--tls-dir") else f" logs {container}"
-    )
     if not any(map(is_ready, installation.pods_of(container))):
         return "no replica is Ready", f"{installation.kubectl} describe {container}"
     if service and not installation.find("/api/v1/namespaces/{namespace}/services/{name}".format_map(service)):
         return "the Service {namespace}/{name} does not exist".format_map(service), REAPPLY
     if not client.get("caBundle"):
-        return "its configuration has no caBundle, so the API server rejects its certificate", issuer
+        cause = "its configuration has no caBundle, so the API server rejects its certificate"
+        return cause, _ask_issuer(installation, container)
+    if service and not service.get("path"):
+        return "its configuration has no secret path yet", f"{installation.kubectl} logs {container}"
+    return _guess_cause(installation, container, entry, values=values, timed_out=timed_out)
+
+
+def _guess_cause(
+    installation: InstallationReader, container: InstalledContainer, entry: Raw, *, values: str, timed_out: bool
+) -> tuple[str, str]:
+    """Return the same for a webhook of which no part is missing."""
+    port = container.option("--port", "10250")
+    issuer = _ask_issuer(installation, container)
     overlay = (
         f"on EKS with an overlay network, write `hostNetwork: true` and a `port` under `{values}` into {VALUES_FILE}"
     )
@@ -43,8 +51,7 @@ def infer_cause(
             "the call timed out, probably at a firewall or NetworkPolicy",
             (
                 f"let the control plane reach the webhook's pods on TCP port {port}\n{overlay}\n"
-                f"if `allowFrom` is set, {write_value(f'{values}.allowFrom', '[]')}; "
-                "`bayplan doctor -o wide` then says what fits"
+                f"if `allowFrom` is set, {write_value(f'{values}.allowFrom', '[]')}"
             ),
         )
     if container.option("--tls-client-ca"):
@@ -62,3 +69,7 @@ def infer_cause(
             f"the API server logs the cause after `Failed calling webhook, failing open {entry['name']}`"
         ),
     )
+
+
+def _ask_issuer(installation: InstallationReader, container: InstalledContainer) -> str:
+    return installation.kubectl + (" describe certificates" if container.option("--tls-dir") else f" logs {container}")

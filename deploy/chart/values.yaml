@@ -141,7 +141,7 @@ drains:
   # Runs the webhook on the host's network, which EKS with an overlay network needs. It takes `port` and the next one,
   # and the namespace's Pod Security level must be `privileged`.
   hostNetwork: false
-  # Who may call the webhook, as the peers of a NetworkPolicy. `bayplan doctor` prints them. Empty means anyone.
+  # Who may connect to the webhook, as the peers of a NetworkPolicy. Empty means anyone. Only the API server is answered.
   allowFrom: []
   # As under `descheduler`.
   replicas: 2

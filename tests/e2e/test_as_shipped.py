@@ -13,7 +13,7 @@ from controlplane import objects
 from controlplane.waiting import wait_until
 from extender.page.frames import _NodeRow
 from policies.model.loading import load
-from tests.e2e.hosting import network, steered
+from tests.e2e.hosting import steered
 from tests.e2e.hosting.cluster import (
     ALSO_TAINTED,
     COOL,
@@ -103,9 +103,7 @@ def test_works_as_shipped(way, subtests):
     if has_extender(way):
         with subtests.test("now the extender keeps a new pod off the nodes that it would overload"):
             assert node_of_large_pod(way, "protected") in COOL
-    with subtests.test(
-        "doctor finds nothing, but notes unverified kubelets, an open webhook and what the version lacks"
-    ):
+    with subtests.test("doctor finds nothing, but notes unverified kubelets and what the version lacks"):
         assert check_doctor(installation, way) == expected_notes(way)
     with subtests.test("no log has a warning"):
         assert [line for line in installation.warnings() if line not in refused and "state: paused" not in line] == []
@@ -114,8 +112,6 @@ def test_works_as_shipped(way, subtests):
         with subtests.test("the cluster's scheduler has moved them without a gap, and no workload was edited"):
             for node in HOT:
                 before.check_steered(MOVES[node][0], gated=False)
-        with subtests.test("doctor prints an allowFrom that admits the API server"):
-            check_allow_from(installation)
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
             steered.check_without_bayplan(cluster)
     if not isinstance(way, WebhookByTemplate):
@@ -195,20 +191,11 @@ def check_doctor(installation, way):
     return ["pressure" if "no pressure" in one["seen"] else one["check"] for one in result["findings"]]
 
 
-def check_allow_from(installation):
-    (fix,) = (one["fix"] for one in installation.ask("doctor")[1]["findings"] if one["check"] == "steering")
-
-    assert f'"cidr": "{network.GATEWAY}/' in fix
-    assert "it admits all recent callers" in fix
-
-
 def expected_notes(way):
     notes = {
         "installation": way.named_scheduler,
         "policy": "kubelets: unverified" in way.settings,
-        "steering": isinstance(way, Webhook),
         "pressure": way.source == "metrics-server" or (way.source and not PRESSURE.present),
-        "drains": way.holds_drains,
     }
     return [check for check, expected in notes.items() if expected]
 

@@ -63,7 +63,7 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
     assert len(installation.cluster.kubelets.running("webhook")) == 2
     installation.wait_for_policy()
     wait_for_probe(installation, "evictions are held")
-    with subtests.test("the webhook may change only the caBundle"):
+    with subtests.test("the webhook may change only the caBundle and its path"):
         check_fence(installation.cluster.plane)
     with subtests.test("the replicas are on different nodes, and one may leave at a time"):
         check_budget(installation.api)
@@ -71,11 +71,9 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
         assert "not found" in evict(api, PROBE_POD, dryRun="All")
     with subtests.test("kubectl drain leaves no gap, and the dashboard shows it"), scraping(installation.cluster):
         check_drain(installation)
-    with subtests.test("doctor only notes the open port, and no log has anything to say"):
+    with subtests.test("neither doctor nor a log has anything to say"):
         wait_for_cycle(installation)
-        assert findings(installation, "error", "warning", "unchecked", "note") == [
-            "any pod may call the webhook, and so forge a review"
-        ]
+        assert findings(installation, "error", "warning", "unchecked", "note") == []
         assert installation.warnings() == []
     with subtests.test("doctor finds a firewall"), firewall():
         (found,) = findings(installation, "error")
@@ -188,7 +186,7 @@ def wait_for_probe(installation, state):
 
 @contextlib.contextmanager
 def keeping_certificates(api):
-    """Check that the block leaves them alone. The generation would show a caBundle that the webhook put back."""
+    """Check that the block leaves them alone. The generation would show a caBundle or path that was put back."""
     before = api.get(SECRET)["data"], api.get(CONFIGURATION)["metadata"]["generation"]
     yield
     assert (api.get(SECRET)["data"], api.get(CONFIGURATION)["metadata"]["generation"]) == before

@@ -17,6 +17,7 @@ PODS = "/api/v1/namespaces/default/pods"
 CONFIGURATION = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/zzz-bayplan-steering"
 OURS, THEIRS = {"name": GATE}, {"name": "example.org/queue"}
 CONTAINER = {"name": "app", "image": "app", "resources": {"requests": {"cpu": "100m"}}}
+ELSEWHERE = {"name": "other"}, {"namespace": "other"}, {"port": 8443}
 LIFT = {"spec": {"schedulingGates": [THEIRS]}}
 METADATA = (
     {"labels": {"app": "other"}},
@@ -68,7 +69,7 @@ def check_lifting(api):
         assert "denied request: Bayplan" in refusal(api, f"{PODS}/gated", patch), patch
 
 
-def test_webhook_may_change_only_the_ca_bundle(webhook):
+def test_webhook_may_change_only_the_ca_bundle_and_its_path(webhook):
     (entry,) = webhook.get(CONFIGURATION)["webhooks"]
     client = entry["clientConfig"]
     changes = (
@@ -79,7 +80,7 @@ def test_webhook_may_change_only_the_ca_bundle(webhook):
         {"objectSelector": {}},
         {"matchConditions": None},
         {"rules": [entry["rules"][0] | {"resources": ["configmaps"]}]},
-        {"clientConfig": {"service": client["service"] | {"name": "other"}}},
+        *({"clientConfig": {"service": client["service"] | one}} for one in ELSEWHERE),
         {"clientConfig": {"url": "https://other.invalid"}},
     )
     patches = (
@@ -91,7 +92,9 @@ def test_webhook_may_change_only_the_ca_bundle(webhook):
 
     for patch in patches:
         assert "may change only the caBundle" in refusal(webhook, CONFIGURATION, patch), patch
-    renewal = {"webhooks": [entry | {"clientConfig": client | {"caBundle": "Y2E="}}]}
+    renewal = {
+        "webhooks": [entry | {"clientConfig": {"caBundle": "Y2E=", "service": client["service"] | {"path": "/a"}}}]
+    }
     assert refusal(webhook, CONFIGURATION, renewal) == ""
 
 

@@ -22,6 +22,7 @@ from sources.kube.leases import RESERVATIONS
 from tests.e2e.components import component
 from tests.e2e.drain_cases import DrainCase
 from tests.e2e.placing import granted
+from tests.e2e.reviews import NOT_FOUND, post_as_api_server, post_as_stranger
 from tests.e2e.scenes import node_of, summary
 from tests.e2e.services import Services
 from tests.e2e.surging import name_of
@@ -120,6 +121,21 @@ def test_a_hot_pod_surges_to_the_checked_node(case, policy):
 
     assert (case.landing(), case.scene.evicted()) == (case.calm, [name_of(case.old)])
     assert case.calm in case.nominations(case.replacement())
+
+
+def test_review_from_another_client_changes_nothing_and_learns_nothing(case):
+    case.lay_out().open_move()
+    metadata = {key: case.old["metadata"][key] for key in ("namespace", "generateName", "labels", "ownerReferences")}
+    pod = {"metadata": metadata, "spec": case.old["spec"] | {"nodeName": None}}
+    request = {"kind": {"version": "v1", "kind": "Pod"}, "namespace": case.scene.namespace, "object": pod}
+    assert b'"patch"' in post_as_api_server(case.webhook, request | {"dryRun": True})
+    answered = case.webhook.metric(ANSWERS)
+
+    assert post_as_stranger(case.webhook, request) == {NOT_FOUND}
+
+    assert case.webhook.metric(ANSWERS) == answered
+    case.edit("web", replicas=2)
+    assert case.landing() == case.calm  # so the reservation was not used up
 
 
 def test_consolidation_empties_a_node(case, prometheus):

@@ -73,4 +73,6 @@ def test_cert_manager_takes_the_place_of_the_webhooks_own_certificate(section, n
     secret = ("Secret", NAMESPACE, f"{name}-tls")
     assert ("data" in own[secret], secret in issued) == (False, False)
     for found in (own, issued):
-        assert "caBundle" not in str([raw.get("webhooks") for raw in found.values()])
+        clients = [one["clientConfig"] for raw in found.values() for one in raw.get("webhooks", ())]
+        assert [({*one}, {*one["service"]}) for one in clients] == [({"service"}, {"name", "namespace", "port"})] * 2
+        assert ("ValidatingAdmissionPolicyBinding", None, f"{name}-certificates") in found

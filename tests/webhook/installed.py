@@ -16,8 +16,19 @@ def shipped(*names):
     return [one for name in names for one in documents(FILES / f"components/drains/{name}.yaml")]
 
 
-RIGHTS = rights_of(shipped("rbac", "certificates-rbac"), namespace=OWN, account="bayplan-webhook")
+RIGHTS = rights_of(shipped("rbac", "certificates-rbac", "configuration-rbac"), namespace=OWN, account="bayplan-webhook")
 
 
 def bundle(server):
     return b64decode(server.request("GET", CONFIGURATION).body["webhooks"][0]["clientConfig"].get("caBundle", ""))
+
+
+def path_in(server):
+    return server.request("GET", CONFIGURATION).body["webhooks"][0]["clientConfig"]["service"].get("path", "")
+
+
+def with_path(path):
+    """Return the shipped configuration with a path."""
+    (configuration,) = shipped(NO_BUNDLE)
+    configuration["webhooks"][0]["clientConfig"]["service"]["path"] = path
+    return configuration

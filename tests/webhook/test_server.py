@@ -24,13 +24,13 @@ from launching.services import AdminClient, Launch
 from policies.model.loading import load
 from simulator.cluster import node
 from simulator.services import OWN
+from sources.kube.api import Forbidden
 from sources.kube.informers import ClusterWatch
 from sources.policy_file import PolicyFile
 from tests.crashing import PRIVATE_POD, probe
 from tests.descheduler.removed_settings import with_harmful_settings, write_policy
 from tests.scenarios.drains.site import POLICY, DrainSite
-from tests.webhook.installed import EMPTY_SECRET, HOST, NO_BUNDLE, RIGHTS, bundle, shipped
-from webhook.callers import RecentCallers
+from tests.webhook.installed import EMPTY_SECRET, HOST, RIGHTS, bundle, shipped, with_path
 from webhook.certificates import issue_identity
 from webhook.drains import notes
 from webhook.drains.evictions import EvictionReviewer
@@ -39,6 +39,9 @@ from webhook.service import WebhookService, WebhookSettings
 from webhook.tls import ServerTls
 
 JSON = {"Content-Type": "application/json"}
+NOT_FOUND = 404, b"404: Not Found"
+SECRET = "0123456789abcdef" * 2
+PATH = f"/evictions/{SECRET}"
 
 
 def review(name="bayplan-probe", **changes):
@@ -58,9 +61,15 @@ def connect(port, authority, *credentials):
     return closing(connection)
 
 
-def ask(connection, body, path="/evictions"):
-    connection.request("POST", f"{path}?timeout=3s", body, JSON)
+def ask(connection, body):
+    connection.request("POST", f"{PATH}?timeout=3s", body, JSON)
     return json.load(connection.getresponse())["response"]
+
+
+def post(connection, path, body):
+    connection.request("POST", path, body, JSON)
+    with connection.getresponse() as response:
+        return response.status, response.read()
 
 
 def write_files(folder):
@@ -79,7 +88,7 @@ class Served:
         self.site.run(15)
         self.server.put(node("n2"))
         self.site.cordon()
-        self.server.put(*shipped(EMPTY_SECRET, NO_BUNDLE))
+        self.server.put(*shipped(EMPTY_SECRET), with_path(PATH))
         self.port, admin = run.port("tls"), run.port("admin")
         self.admin = stack.enter_context(closing(AdminClient(f"http://127.0.0.1:{admin}")))
         self.policy_path = run.write("policy.yaml", yaml.safe_dump(POLICY))
@@ -129,8 +138,6 @@ MALFORMED = [
     *("", "{", "[]", '{"request": null}'),
     review(operation="DELETE"),
     review(kind={"kind": "Pod"}),
-    review(userInfo=None),
-    review(userInfo={"username": "x" * 2000}),
     review(object="text"),
 ]
 
@@ -155,7 +162,7 @@ def test_fault_of_a_reviewer_allows_the_request(served, monkeypatch):
 
 @pytest.mark.parametrize(
     ("path", "size", "headers", "status"),
-    [("/metrics", 1, JSON, 404), ("/evictions", 1, {}, 415), ("/evictions", 2**20 + 1, JSON, 413)],
+    [("/metrics", 1, JSON, 404), (PATH, 1, {}, 415), (PATH, 2**20 + 1, JSON, 413)],
 )
 def test_what_is_no_review_is_turned_away(served, path, size, headers, status):
     with served.connect() as connection:
@@ -164,11 +171,46 @@ def test_what_is_no_review_is_turned_away(served, path, size, headers, status):
             assert response.status == status
 
 
+@pytest.mark.parametrize(
+    "path", ["/", "/evictions", "/evictions/", PATH[:-1], f"{PATH}0", f"{PATH}/", PATH.upper(), "/%C3%A4", "/%FF"]
+)
+def test_review_without_the_secret_path_is_not_read(served, path):
+    before = served.admin.metric("bayplan_webhook_review_seconds_count")
+
+    with served.connect() as connection:
+        assert post(connection, path, review(*served.site.names())) == NOT_FOUND
+
+    assert served.admin.metric("bayplan_webhook_review_seconds_count") == before
+
+
+@pytest.mark.expects_traceback("without a review (malformed)")
+def test_no_admin_page_and_no_log_has_the_secret(caplog, monkeypatch):
+    def refuse(*_):
+        raise Forbidden(403, message=f"a policy denies the path {PATH}")
+
+    caplog.set_level("DEBUG")
+    with serving() as served, served.connect() as connection:
+        ask(connection, review())
+        ask(connection, "{")
+        monkeypatch.setattr(served.service.path, "_settle", refuse)
+        waiting.wait_until(served.service.troubles, "the refusal")
+        pages = [probe_page(served, page) for page in ("/healthz", "/readyz", "/metrics")]
+
+    assert "a policy denies the path /evictions/..." in pages[1]
+    assert SECRET not in "".join([*pages, caplog.text])
+
+
+def probe_page(served, page):
+    with closing(HTTPConnection("127.0.0.1", served.listeners.admin_port)) as admin:
+        admin.request("GET", page)
+        return admin.getresponse().read().decode()
+
+
 def test_slow_clients_hold_up_nobody_and_time_out(served):
     with ExitStack() as stack:
         silent = [stack.enter_context(socket.create_connection(("127.0.0.1", served.port), 10)) for _ in range(20)]
         halting = stack.enter_context(served.connect())
-        halting.request("POST", "/evictions", "{", JSON | {"Content-Length": "2"})
+        halting.request("POST", PATH, "{", JSON | {"Content-Length": "2"})
 
         with served.connect() as connection:
             status = ask(connection, review())["status"]
@@ -191,28 +233,6 @@ def test_tls_dir_is_reloaded_and_a_broken_pair_is_ignored(tmp_path):
             with connect(served.port, new.authority) as after:
                 assert ask(before, review()) == ask(after, review())
         assert not bundle(served.server)
-
-
-def test_only_the_senders_of_reviews_are_reported_as_callers():
-    def callers():
-        with closing(HTTPConnection("127.0.0.1", served.listeners.admin_port)) as admin:
-            admin.request("GET", "/callers")
-            return json.load(admin.getresponse())["callers"]
-
-    with serving() as served, served.connect() as connection:
-        assert callers() == []
-        ask(connection, review())
-        assert callers() == ["127.0.0.1"]
-
-
-def test_callers_are_few_recent_and_not_mapped():
-    callers = RecentCallers()
-    for second in range(200):
-        callers.note(f"::ffff:10.0.0.{second}", second)
-        callers.note("fd00::1", second)
-
-    assert len(callers.addresses(200)) == 64
-    assert callers.addresses(798) == ["10.0.0.199", "fd00::1"]
 
 
 def test_client_ca_turns_away_a_caller_without_a_certificate():
@@ -243,7 +263,7 @@ def test_closing_writes_the_last_notes():
 
 
 @pytest.mark.slow
-def test_process_without_an_api_server_is_unready_allows_evictions_and_lingers():
+def test_process_without_an_api_server_is_unready_knows_no_path_and_lingers():
     with RunSandbox() as run:
         authority = write_files(run.folder).authority
         kubeconfig = {
@@ -258,12 +278,11 @@ def test_process_without_an_api_server_is_unready_allows_evictions_and_lingers()
         waiting.wait_until(waiting.http_ok(f"{launch.admin}/healthz"), "the process", seen=program.tail)
 
         with closing(AdminClient(launch.admin)) as admin:
-            waiting.wait_until(lambda: admin.readyz()["reason"] == "the caches are not synced", "the certificate")
+            waiting.wait_until(lambda: admin.readyz()["reason"].endswith("no secret path"), "the certificate")
             os.kill(program.pid, signal.SIGTERM)
             waiting.wait_until(lambda: admin.readyz()["reason"] == "shutting down", "the signal")
         with connect(run.port("one"), authority) as connection:
-            assert ask(connection, review("web"))["allowed"]
-            assert connection.sock is None
+            assert {post(connection, path, review()) for path in ("/", "/evictions", PATH)} == {NOT_FOUND}
         assert program.wait_ended() == 0
 
 
@@ -311,7 +330,7 @@ def test_unready_replica_closes_idle_connections_and_finishes_a_call_that_has_be
     body = review()
     with serving() as served, served.connect() as idle, served.connect() as unused, served.connect() as calling:
         ask(idle, body)
-        calling.send(b"POST /evictions HTTP/1.1\r\nHost: webhook\r\n")
+        calling.send(f"POST {PATH} HTTP/1.1\r\nHost: webhook\r\n".encode())
         monkeypatch.setattr(EvictionReviewer, "why_unready", lambda _: "stepping down")
 
         assert (idle.sock.recv(1), unused.sock.recv(1)) == (b"", b"")

@@ -5,18 +5,21 @@ import ssl
 import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from http import HTTPStatus
 from itertools import takewhile
 from typing import Final, Self
 
 import aiohttp
 import orjson
 
+from bench.loads.kube import secret_path
 from bench.pairs.side import Side
 from bench.results import BenchResult, DurationSample
 from controlplane.objects import Object
 from controlplane.processes import RunSandbox
 from sources.runtime import COLLECTOR
 from webhook.certificates import issue_identity
+from webhook.routes import Route
 
 RATE: Final = 100
 Timed = Sequence[tuple[str, float]]  # the kind of each call, and its seconds
@@ -40,13 +43,13 @@ class Call:
 class ReviewCaller:
     """Calls the replica that was started with `options`."""
 
-    def __init__(self, run: RunSandbox, path: str) -> None:
+    def __init__(self, run: RunSandbox, route: Route) -> None:
         identity = issue_identity(["127.0.0.1"], now=time.time(), lifetime=3600)
         run.write("tls.crt", identity.certificate.decode())
         run.write("tls.key", identity.key.decode())
         self.options = f"--tls-dir={run.folder}", "--linger=0"
         self._trust = ssl.create_default_context(cadata=identity.authority.decode())
-        self._url = f"https://127.0.0.1:{run.port('webhook')}{path}"
+        self._urls = [f"https://127.0.0.1:{run.port('webhook')}{path}" for path in (secret_path(route), route.path)]
 
     def send(self, calls: Iterable[Call]) -> Timed:
         """Send each call when it is due, whether or not earlier ones are answered, and time it from then."""
@@ -60,19 +63,26 @@ class ReviewCaller:
 
     async def _send(self, calls: Iterable[Call]) -> Timed:
         async def call_one(call: Call, due: float) -> tuple[str, float]:
-            async with session.post(self._url, data=call.body, ssl=self._trust) as response:
+            async with session.post(url, data=call.body, ssl=self._trust) as response:
                 body = await response.read()
             if call.expected not in body:  # a webhook that fails open is fast
                 raise RuntimeError(f"expected {call.expected!r} for {call.body!r}, got {body!r}")
             return call.kind, time.monotonic() - due
 
-        tasks, began = [], time.monotonic()
         async with aiohttp.ClientSession(headers={"Content-Type": "application/json"}) as session:
+            url = await self._find_url(session)
+            tasks, began = [], time.monotonic()
             for number, call in enumerate(calls):
                 due = began + number / RATE
                 await asyncio.sleep(due - time.monotonic())
                 tasks.append(asyncio.create_task(call_one(call, due)))
             return await asyncio.gather(*tasks)
+
+    async def _find_url(self, session: aiohttp.ClientSession) -> str:
+        """Ask with something that is no review. The older side of a pair may still have the fixed path."""
+        secret, fixed = self._urls
+        async with session.post(secret, headers={"Content-Type": "text/plain"}, ssl=self._trust) as response:
+            return fixed if response.status == HTTPStatus.NOT_FOUND else secret
 
 
 def latency_result(row: str, what: str, timed: Timed, *, target: float | None) -> BenchResult:

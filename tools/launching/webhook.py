@@ -18,13 +18,15 @@ from launching import cluster_objects
 from launching.cluster_objects import FILES, OWN
 from launching.forwarder import Forwarder
 from launching.services import Kind, Launch, Policy, ServiceProcess
+from webhook import routes
+from webhook.secret_path import new_path
 
 HOLDS: Final = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}/evictionholds"
 _REGISTRATIONS: Final = "/apis/admissionregistration.k8s.io/v1"
 CONFIGURATION: Final = f"{_REGISTRATIONS}/validatingwebhookconfigurations/bayplan-drains"
 STEERING_CONFIGURATION: Final = f"{_REGISTRATIONS}/mutatingwebhookconfigurations/zzz-bayplan-steering"
 SECRET: Final = f"/api/v1/namespaces/{OWN}/secrets/bayplan-webhook-tls"
-_RIGHTS: Final = ("rbac", "certificates-fence", "certificates-rbac")
+_RIGHTS: Final = ("rbac", "certificates-fence", "certificates-rbac", "configuration-rbac")
 _NUMBERS: Final = itertools.count(1)
 
 
@@ -45,9 +47,10 @@ def _probe_steering(api: Api, namespace: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Shipped:
-    """One of the webhooks: its kind of process, the folder of its manifests, and the dry run that it answers."""
+    """One of the webhooks: its kind of process, its route, its manifests' folder, and the dry run that it answers."""
 
     kind: Kind
+    route: routes.Route
     folder: Path
     probe: Callable[[Api, str], str]
 
@@ -56,8 +59,8 @@ class Shipped:
         return [self.folder / f"{name}.yaml" for name in names]
 
 
-DRAINS: Final = Shipped("webhook", FILES / "components/drains", _probe_drains)
-STEERING: Final = Shipped("steering", FILES / "layouts/webhook", _probe_steering)
+DRAINS: Final = Shipped("webhook", routes.DRAINS, FILES / "components/drains", _probe_drains)
+STEERING: Final = Shipped("steering", routes.STEERING, FILES / "layouts/webhook", _probe_steering)
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,7 +135,7 @@ def serving(
     files = shipped.files("certificates-secret", "webhook-configuration")
     secret, configuration = (yaml.safe_load(file.read_text()) for file in files)
     for hook in configuration["webhooks"]:
-        hook["clientConfig"] = {"url": f"https://127.0.0.1:{run.port(name)}{hook['clientConfig']['service']['path']}"}
+        hook["clientConfig"] = {"url": f"https://127.0.0.1:{run.port(name)}{new_path(shipped.route)}"}
     registrations = f"{_REGISTRATIONS}/{configuration['kind'].lower()}s"
     with ExitStack() as stack:
         forwarder = stack.enter_context(Forwarder(run.port(name), [run.port(one.name) for one in processes]))

@@ -11,7 +11,4 @@ docs/design/moves.md.
 A new pod has no UID yet, and usually no name. The replacement is therefore the first new pod of the same controller.
 Under a StatefulSet, it has its predecessor's name. If a quota or a later webhook refuses that pod, nothing tells
 Bayplan so, and the controller's next pod is not steered.
-
-Whoever reaches the port can forge a review. A caller who knows the name of a moving pod's ReplicaSet can thus learn the
-destination, and use up the reservation, so that the real replacement is not steered.
 """

@@ -18,13 +18,13 @@
 {{- if and $drains (.Values.drains).certManager -}}
   {{- $folders = append $folders "components/drains-cert-manager" -}}
   {{- if (.Values.drains.issuerRef).name }}{{ $skipped = append $skipped "components/drains-cert-manager/authority" }}{{ end -}}
-  {{- $skipped = append $skipped "components/drains/certificates-" -}}
+  {{- $skipped = concat $skipped (list "components/drains/certificates-rbac" "components/drains/certificates-secret") -}}
 {{- end -}}
 {{- $steers := eq .Values.layout "webhook" -}}
 {{- if and $steers (.Values.steering).certManager -}}
   {{- $folders = append $folders "components/steering-cert-manager" -}}
   {{- if (.Values.steering.issuerRef).name }}{{ $skipped = append $skipped "components/steering-cert-manager/authority" }}{{ end -}}
-  {{- $skipped = append $skipped "layouts/webhook/certificates-" -}}
+  {{- $skipped = concat $skipped (list "layouts/webhook/certificates-rbac" "layouts/webhook/certificates-secret") -}}
 {{- end -}}
 {{- if include "bayplan.gates" . }}{{ $folders = append $folders "components/steering-gates" }}{{ end -}}
 {{- if dig "plan" "keeper" false $policy }}{{ $folders = append $folders "components/plan-keeper" }}{{ end -}}

@@ -30,6 +30,7 @@ class Draining(FakeInstallation):
         named = {(raw["kind"], raw["metadata"]["name"]): raw for raw in found}
         for one in named.get(CONFIGURATION, {}).get("webhooks", ()):
             one["clientConfig"]["caBundle"] = "Y2E="
+            one["clientConfig"]["service"]["path"] = "/evictions/secret"
             one.update(entry)
         self.objects = [raw for key, raw in named.items() if key != without]
 

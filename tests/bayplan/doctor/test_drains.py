@@ -16,6 +16,7 @@ from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
 from tests.manifests import NAMESPACE
 
+SERVICE = {"namespace": NAMESPACE, "name": "bayplan-webhook"}
 CHECKS = ("installation", "crds", "policy", "rights", "eviction", "drains")
 
 
@@ -24,9 +25,7 @@ CHECKS = ("installation", "crds", "policy", "rights", "eviction", "drains")
 def test_shipped_components_are_healthy_and_probed_where_the_user_may_evict(more):
     installation = Draining(more=more, evicts_in=("kube-system", "shop"))
 
-    assert re.findall(r"(?m)^\d+\. (.*),", installation.report(*CHECKS)) == [
-        "note [drains] any pod may call the webhook"
-    ]
+    assert re.findall(r"(?m)^\d+\. (.*),", installation.report(*CHECKS)) == []
     assert installation.probed == [("/api/v1/namespaces/shop/pods/bayplan-probe/eviction", {"dryRun": "All"})]
 
 
@@ -76,6 +75,7 @@ def test_setting_or_answer_is_judged(installation, expected):
         ({"without": ("Pod", "webhook")}, 3, "no replica is Ready"),
         ({"without": ("Service", "bayplan-webhook")}, 0, "the Service bayplan-system/bayplan-webhook does not exist"),
         ({"entry": {"clientConfig": {}}}, 0, "its configuration has no caBundle"),
+        ({"entry": {"clientConfig": {"caBundle": "Y2E=", "service": SERVICE}}}, 0, "its configuration has no secret"),
         ({}, 3, "the call timed out, probably at a firewall"),
         ({}, 0, "the call failed at once, so probably the certificate"),
     ],

@@ -47,7 +47,7 @@ def test_shipped_layout_is_healthy(installation):
     report = Steered(**installation).report(*CHECKS)
 
     assert "No problems found.\nskipped: extender, scheduler, latency\n" in report
-    assert report.count("[steering]") == report.count("note [steering] any pod may call") == 1
+    assert "[steering]" not in report
 
 
 def test_with_an_empty_list_the_webhook_is_not_tested():

@@ -35,7 +35,6 @@ class Way:
     settings = ()  # what values.yaml has besides the registry
     marks = (pytest.mark.long_installation,)
     doctor_options = ()
-    holds_drains = True
     scheduler = "default-scheduler"  # which places the shop's pods once Bayplan acts there
     named_scheduler = None  # what the shop's workloads must ask for, where they cannot be enrolled
 
@@ -155,7 +154,6 @@ class DeschedulerAlone(Way):
 
     source = None
     settings = ("layout: descheduler", guide.readme_yaml("kind: CronJob"))
-    holds_drains = False
 
 
 WAYS = (

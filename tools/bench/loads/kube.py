@@ -25,7 +25,9 @@ from bench.loads.lists import FIRST_VERSION, encoded, list_body
 from bench.loads.serving import Handler, serve
 from bench.population import ClusterSize
 from controlplane.objects import Object
+from webhook.routes import DRAINS, STEERING, Route
 
+_WEBHOOKS: Final = {route.configuration: route for route in (DRAINS, STEERING)}
 _BOOKMARK_EVERY: Final = 60.0
 _NODE_REPORTS_EVERY: Final = 300.0
 _RENEWED_EVERY: Final = 2.0
@@ -140,6 +142,11 @@ def bookmarks() -> Iterator[bytes]:
         yield orjson.dumps(_event("BOOKMARK", {"metadata": {"resourceVersion": str(FIRST_VERSION)}}))
 
 
+def secret_path(route: Route) -> str:
+    """Return the path that a webhook finds in its configuration."""
+    return f"{route.path}/{'0' * 32}"
+
+
 class KubeHandler(Handler):
     """Serves the part of the Kubernetes API that Bayplan uses."""
 
@@ -160,6 +167,8 @@ class KubeHandler(Handler):
         make, event, count, rate = made.get(self.place, (population.node, population.node, 0, 0.0))
         if "/proxy/" in self.place:
             self.answer(_proxied(self.path))
+        elif self.place in _WEBHOOKS:
+            self.answer({"webhooks": [{"clientConfig": {"service": {"path": secret_path(_WEBHOOKS[self.place])}}}]})
         elif self.place in self.world.lists:
             self.answer_list(_selected(self.world.lists[self.place], self.query))
         elif "watch" in self.query:

@@ -15,6 +15,7 @@ from bench.results import BenchResult
 from bench.reviews import RATE, Call, ReviewCaller, Timed, cost_result, latency_result, report_latency
 from bench.setup import BenchEnvironment
 from controlplane import objects
+from webhook.routes import DRAINS
 
 _SECONDS: Final = 60
 _SECONDS_IN_PAIR: Final = 10
@@ -82,7 +83,7 @@ def measure_side(stage: BenchEnvironment, _wanted: frozenset[str]) -> None:
 @contextmanager
 def _running_webhook(stage: BenchEnvironment) -> Iterator[tuple[MeteredService, ReviewCaller]]:
     """Run a replica that already holds the evictions of the detached pods."""
-    caller = ReviewCaller(stage.run, "/evictions")
+    caller = ReviewCaller(stage.run, DRAINS)
     with (
         stage.module("drains", ready="/version"),
         stage.webhook(_POLICY, stage.plain_kubeconfig(stage.url("drains")), *caller.options) as webhook,

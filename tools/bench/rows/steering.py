@@ -13,6 +13,7 @@ from bench.reviews import RATE, Call, ReviewCaller, cost_result, latency_result
 from bench.setup import BenchEnvironment
 from policies.model.presets import DEFAULT_PRESET
 from policies.values.pods import DEFAULT_SCHEDULER
+from webhook.routes import STEERING
 
 _SECONDS: Final = 30
 _MAX_P99: Final = 0.01
@@ -34,7 +35,7 @@ def _measure(stage: BenchEnvironment, what: str, *, gates: bool) -> Iterator[Ben
         "steering": {"by": "webhook", "gates": gates},
         "scope": {"schedulerNames": [DEFAULT_SCHEDULER]},
     }
-    caller, kubeconfig = ReviewCaller(stage.run, "/pods"), stage.plain_kubeconfig(stage.url("steering"))
+    caller, kubeconfig = ReviewCaller(stage.run, STEERING), stage.plain_kubeconfig(stage.url("steering"))
     with (
         stage.module("steering", ready="/version"),
         stage.webhook(yaml.safe_dump(policy), kubeconfig, *caller.options, kind="steering") as webhook,

@@ -1,4 +1,4 @@
-# The webhook keeps its own certificate in one Secret, and its CA in one configuration. With --tls-dir it needs neither.
+# The webhook keeps its own certificate in one Secret. With --tls-dir it needs none.
 #
 # Installed with `drains.enabled`, as in the preset, unless you set `drains.certManager`.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -19,24 +19,5 @@ metadata:
   name: bayplan-webhook-certificates
   namespace: bayplan-system
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: bayplan-webhook-certificates}
-subjects:
-- {kind: ServiceAccount, name: bayplan-webhook, namespace: bayplan-system}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: bayplan-webhook-certificates
-rules:
-# To publish its CA.
-- apiGroups: [admissionregistration.k8s.io]
-  resources: [validatingwebhookconfigurations]
-  resourceNames: [bayplan-drains]
-  verbs: [get, patch]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: bayplan-webhook-certificates
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bayplan-webhook-certificates}
 subjects:
 - {kind: ServiceAccount, name: bayplan-webhook, namespace: bayplan-system}

@@ -1,5 +1,5 @@
 # Has the API server ask the webhook about evictions. Delete this object first: every eviction then passes at once.
-# The webhook, or cert-manager, adds the caBundle.
+# The webhook adds a secret path. It, or cert-manager, also adds the caBundle.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
@@ -9,7 +9,7 @@ webhooks:
 - name: evictions.bayplan.dev
   admissionReviewVersions: [v1]
   clientConfig:
-    service: {name: bayplan-webhook, namespace: bayplan-system, port: 443, path: /evictions}
+    service: {name: bayplan-webhook, namespace: bayplan-system, port: 443}
   rules:
   - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
   failurePolicy: Ignore

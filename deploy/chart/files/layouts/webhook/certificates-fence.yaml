@@ -1,7 +1,7 @@
 # Whoever may patch a mutating webhook's configuration could rewrite any object in the cluster.
 # In the webhook's Secret it admits only a certificate: an annotation could have a controller copy other Secrets there.
 #
-# Allows only a new `caBundle`, and a certificate in the webhook's Secret.
+# Allows only a new path, a new `caBundle` unless cert-manager injects it, and a certificate in the webhook's Secret.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -18,6 +18,7 @@ spec:
   variables:  # untyped, so that fields of later Kubernetes versions are compared too
   - {name: webhooks, expression: "dyn(object).?webhooks.orValue([])"}
   - {name: oldWebhooks, expression: "dyn(oldObject).?webhooks.orValue([])"}
+  - {name: injected, expression: "dyn(oldObject).metadata.?annotations[?'cert-manager.io/inject-ca-from'].hasValue()"}
   # A mutating webhook may set labels and annotations. managedFields tell them from the caller's, as they are noted before it runs.
   - name: callers  # whoever changes a field becomes its only manager, unless unusable entries make the API server keep the old ones
     expression: >-
@@ -35,10 +36,13 @@ spec:
       size(variables.webhooks) == size(variables.oldWebhooks)
       && variables.oldWebhooks.all(old, variables.webhooks.exists(new, [new, old].all(side,
       side.all(key, key == 'clientConfig' || new[?key] == old[?key])
-      && side.clientConfig.all(key, key == 'caBundle' || new.clientConfig[?key] == old.clientConfig[?key]))))
+      && side.clientConfig.all(key, key == 'service' || key == 'caBundle' && !variables.injected
+      || new.clientConfig[?key] == old.clientConfig[?key])
+      && side.clientConfig.?service.orValue({}).all(key,
+      key == 'path' || new.clientConfig.?service[?key] == old.clientConfig.?service[?key]))))
       && variables.onlyStamped && ['finalizers', 'ownerReferences', 'generateName'].all(key,
       dyn(object).metadata[?key] == dyn(oldObject).metadata[?key])
-    message: Bayplan's webhook may change only the caBundle and its certificate
+    message: Bayplan's webhook may change only the caBundle, its path and its certificate
     reason: Forbidden
   - expression: >-
       dyn(object).?immutable == dyn(oldObject).?immutable

@@ -1,5 +1,5 @@
 # Has the API server show the webhook each new pod that could be a replacement. Delete this object first: no pod is then changed.
-# The webhook, or cert-manager, adds the caBundle.
+# The webhook adds a secret path. It, or cert-manager, also adds the caBundle.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -9,7 +9,7 @@ webhooks:
 - name: pods.bayplan.dev
   admissionReviewVersions: [v1]
   clientConfig:
-    service: {name: bayplan-steering, namespace: bayplan-system, port: 443, path: /pods}
+    service: {name: bayplan-steering, namespace: bayplan-system, port: 443}
   rules:
   - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods, events], scope: Namespaced}
   matchPolicy: Exact  # or every Event of events.k8s.io would be converted, only to be left out below
