@@ -147,6 +147,8 @@ def during_moves_and_a_drain(installation):
     cluster, hurry = installation.cluster, Hurry(installation)
     leaving = {pod_on(cluster, node) for node in HOT}
     (held,) = (f"{SHOP}/{one['metadata']['name']}" for one in cluster.pods(SHOP, DRAINED))
+    # While the webhook's pods are replaced, no call reaches one that knows its path. Only a PDB holds the drain then.
+    cluster.plane.kubectl("-n", SHOP, "create", "pdb", DRAINED, f"--selector=app={DRAINED}", "--min-available=1")
     cluster.kubelets.slow_starts = True
     install_release(installation)
     installation.wait(lambda: detached(installation).keys() == leaving, "the release's moves")
@@ -197,7 +199,7 @@ def roll_back_during_a_move(installation):
     cluster.plane.kubectl("taint", "node", TAINTED, "example.com/gpu-")
     cluster.kubelets.slow_starts = False
     last_run = installation.report()["lastRun"]
-    installation.checkout.run(roll_back)
+    installation.checkout.run(upgrade_page.command(upgrade_page.ROLL_BACK, "webhookconfiguration"), roll_back)
 
     def acts_again():
         report = installation.report()

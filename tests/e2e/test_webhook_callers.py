@@ -18,7 +18,7 @@ def test_review_from_another_client_changes_nothing_and_learns_nothing(plane, sc
 
         assert post_as_stranger(running.webhook, request) == {NOT_FOUND}
 
-        never(lambda: running.holds() or len(scene.pods()) > 1, "a hold or a second copy", seconds=3)
+        never(lambda: running.holds() or len(scene.pods()) > 1, "a hold or a second copy", during=3)
         assert running.webhook.metric("bayplan_webhook_review_seconds_count") == answered
         wait_until(lambda: b"429" in post_as_api_server(running.webhook, request), "the same review to count")
         wait_until(lambda: running.holds() and len(scene.pods()) == 2, "a hold and a second copy")

@@ -92,9 +92,8 @@ def test_webhook_may_change_only_the_ca_bundle_and_its_path(webhook):
 
     for patch in patches:
         assert "may change only the caBundle" in refusal(webhook, CONFIGURATION, patch), patch
-    renewal = {
-        "webhooks": [entry | {"clientConfig": {"caBundle": "Y2E=", "service": client["service"] | {"path": "/a"}}}]
-    }
+    renewed = {"caBundle": "Y2E=", "service": client["service"] | {"path": "/other"}}
+    renewal = {"webhooks": [entry | {"clientConfig": renewed}]}
     assert refusal(webhook, CONFIGURATION, renewal) == ""
 
 

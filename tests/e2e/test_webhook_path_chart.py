@@ -108,9 +108,7 @@ def test_helm_drops_the_fixed_path_keeps_the_secret_one_and_rolls_back(installed
     assert installed.paths() == ["/evictions", "/pods"]
 
 
-@pytest.mark.parametrize(
-    "flags", [(), ("--server-side", "--field-manager=argocd-controller")], ids=["client", "server"]
-)
+@pytest.mark.parametrize("flags", [(), ("--server-side", "--field-manager=argocd")], ids=["client", "server"])
 def test_sync_keeps_the_path_and_one_poll_repairs_a_replaced_configuration(installed, flags):
     installed.sync("apply", *flags)
     secret, versions = installed.poll(), installed.versions()

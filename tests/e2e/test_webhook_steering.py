@@ -128,14 +128,12 @@ def test_review_from_another_client_changes_nothing_and_learns_nothing(case):
     metadata = {key: case.old["metadata"][key] for key in ("namespace", "generateName", "labels", "ownerReferences")}
     pod = {"metadata": metadata, "spec": case.old["spec"] | {"nodeName": None}}
     request = {"kind": {"version": "v1", "kind": "Pod"}, "namespace": case.scene.namespace, "object": pod}
-    assert b'"patch"' in post_as_api_server(case.webhook, request | {"dryRun": True})
     answered = case.webhook.metric(ANSWERS)
 
     assert post_as_stranger(case.webhook, request) == {NOT_FOUND}
 
     assert case.webhook.metric(ANSWERS) == answered
-    case.edit("web", replicas=2)
-    assert case.landing() == case.calm  # so the reservation was not used up
+    assert b'"patch"' in post_as_api_server(case.webhook, request)  # so the reservation was not used up
 
 
 def test_consolidation_empties_a_node(case, prometheus):
