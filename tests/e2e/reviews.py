@@ -7,15 +7,15 @@ from contextlib import closing
 from http.client import HTTPSConnection
 from urllib.parse import urlsplit
 
-from webhook.secret_path import new_path
+from webhook.routes import DRAINS, STEERING
 
 NOT_FOUND = 404, b"404: Not Found"
 
 
 def post_as_stranger(webhook, request):
     """Return the distinct answers of all replicas at the paths that anybody could try."""
-    route = webhook.shipped.route
-    paths = "/", route.path, f"{route.path}/", new_path(route)
+    public = webhook.shipped.path
+    paths = "/", public, f"{public}/", f"{public}/{'0' * 32}"
     return {_post(webhook, replica, path, request) for replica in webhook.replicas for path in paths}
 
 
@@ -25,7 +25,8 @@ def post_as_api_server(webhook, request):
 
 
 def _client_config(webhook):
-    return webhook.plane.admin.get(webhook.shipped.route.configuration)["webhooks"][0]["clientConfig"]
+    (route,) = (one for one in (DRAINS, STEERING) if one.path == webhook.shipped.path)
+    return webhook.plane.admin.get(route.configuration)["webhooks"][0]["clientConfig"]
 
 
 def _post(webhook, replica, path, request):

@@ -1,6 +1,7 @@
 """Runs replicas of a webhook as local processes, and has a real API server call them by a loopback URL."""
 
 import itertools
+import secrets
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
@@ -18,8 +19,6 @@ from launching import cluster_objects
 from launching.cluster_objects import FILES, OWN
 from launching.forwarder import Forwarder
 from launching.services import Kind, Launch, Policy, ServiceProcess
-from webhook import routes
-from webhook.secret_path import new_path
 
 HOLDS: Final = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}/evictionholds"
 _REGISTRATIONS: Final = "/apis/admissionregistration.k8s.io/v1"
@@ -47,10 +46,10 @@ def _probe_steering(api: Api, namespace: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Shipped:
-    """One of the webhooks: its kind of process, its route, its manifests' folder, and the dry run that it answers."""
+    """A webhook: its kind of process, the public part of its path, its manifests, and the dry run that it answers."""
 
     kind: Kind
-    route: routes.Route
+    path: str
     folder: Path
     probe: Callable[[Api, str], str]
 
@@ -59,8 +58,8 @@ class Shipped:
         return [self.folder / f"{name}.yaml" for name in names]
 
 
-DRAINS: Final = Shipped("webhook", routes.DRAINS, FILES / "components/drains", _probe_drains)
-STEERING: Final = Shipped("steering", routes.STEERING, FILES / "layouts/webhook", _probe_steering)
+DRAINS: Final = Shipped("webhook", "/evictions", FILES / "components/drains", _probe_drains)
+STEERING: Final = Shipped("steering", "/pods", FILES / "layouts/webhook", _probe_steering)
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,8 +133,9 @@ def serving(
     processes = [ServiceProcess(launch(name=f"{name}-{one}")) for one in range(replicas)]
     files = shipped.files("certificates-secret", "webhook-configuration")
     secret, configuration = (yaml.safe_load(file.read_text()) for file in files)
+    path = f"{shipped.path}/{secrets.token_hex(16)}"  # a replica may not write one into a URL
     for hook in configuration["webhooks"]:
-        hook["clientConfig"] = {"url": f"https://127.0.0.1:{run.port(name)}{new_path(shipped.route)}"}
+        hook["clientConfig"] = {"url": f"https://127.0.0.1:{run.port(name)}{path}"}
     registrations = f"{_REGISTRATIONS}/{configuration['kind'].lower()}s"
     with ExitStack() as stack:
         forwarder = stack.enter_context(Forwarder(run.port(name), [run.port(one.name) for one in processes]))
