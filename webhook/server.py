@@ -4,7 +4,6 @@ import asyncio
 import logging
 import signal
 import ssl
-import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -16,7 +15,7 @@ from aiohttp import web
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
 from sources.listening import is_wildcard, listen
-from sources.loopback import is_loopback_request
+from sources.loopback import REMARKS_WITHHELD, is_loopback_request
 from webhook.connections import Connection, IdleCloser
 from webhook.pauses import keep_pauses_short
 from webhook.service import WebhookService
@@ -109,7 +108,7 @@ async def _answer(
 
 async def _review(service: WebhookService, listeners: Listeners, request: web.BaseRequest) -> web.Response:
     """Answer a call. The API server takes any status but 200 for a failure, which its `failurePolicy` ignores."""
-    if request.path != service.route.path or request.method != "POST":
+    if not service.path.matches(request.path) or request.method != "POST":
         raise web.HTTPNotFound
     if request.content_type != _JSON:
         raise web.HTTPUnsupportedMediaType
@@ -118,8 +117,6 @@ async def _review(service: WebhookService, listeners: Listeners, request: web.Ba
             body = await request.read()  # 413 above 1 MiB
     except OSError:  # too slow, or gone
         raise web.HTTPRequestTimeout from None
-    if request.remote:
-        service.callers.note(request.remote, time.monotonic())
     return web.Response(body=await service.endpoint.answer(body), content_type=_JSON)
 
 
@@ -135,24 +132,22 @@ async def _report(service: WebhookService, request: web.BaseRequest) -> web.Resp
 
 
 def _admin_page(service: WebhookService, request: web.BaseRequest) -> web.Response:
+    trusted = is_loopback_request(request.remote, request.headers.get("Host", ""))
     match request.path:
         case "/healthz":
             answer = service.liveness.check()
             if not answer.failing:
                 return web.Response(text="ok\n")
-            trusted = is_loopback_request(request.remote, request.headers.get("Host", ""))
             return web.json_response(answer.as_json(with_messages=trusted), status=answer.status)
         case "/readyz":
             why = service.why_unready()
             state = {
                 "ready": why is None,
                 "reason": why or "",
-                "troubles": service.troubles(),
+                "troubles": service.troubles() if trusted else service.troubles() and [REMARKS_WITHHELD],
                 "policyHash": service.policy_hash,
             }
             return web.json_response(state, status=HTTPStatus.SERVICE_UNAVAILABLE if why else HTTPStatus.OK)
-        case "/callers":
-            return web.json_response({"callers": service.callers.addresses(time.monotonic())})
         case "/metrics":
             headers = {"Content-Type": CONTENT_TYPE_LATEST}
             return web.Response(body=generate_latest(service.metrics.registry), headers=headers)

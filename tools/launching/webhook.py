@@ -1,6 +1,7 @@
 """Runs replicas of a webhook as local processes, and has a real API server call them by a loopback URL."""
 
 import itertools
+import secrets
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
@@ -24,7 +25,7 @@ _REGISTRATIONS: Final = "/apis/admissionregistration.k8s.io/v1"
 CONFIGURATION: Final = f"{_REGISTRATIONS}/validatingwebhookconfigurations/bayplan-drains"
 STEERING_CONFIGURATION: Final = f"{_REGISTRATIONS}/mutatingwebhookconfigurations/zzz-bayplan-steering"
 SECRET: Final = f"/api/v1/namespaces/{OWN}/secrets/bayplan-webhook-tls"
-_RIGHTS: Final = ("rbac", "certificates-fence", "certificates-rbac")
+_RIGHTS: Final = ("rbac", "certificates-fence", "certificates-rbac", "configuration-rbac")
 _NUMBERS: Final = itertools.count(1)
 
 
@@ -45,9 +46,10 @@ def _probe_steering(api: Api, namespace: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Shipped:
-    """One of the webhooks: its kind of process, the folder of its manifests, and the dry run that it answers."""
+    """A webhook: its kind of process, the public part of its path, its manifests, and the dry run that it answers."""
 
     kind: Kind
+    path: str
     folder: Path
     probe: Callable[[Api, str], str]
 
@@ -56,8 +58,8 @@ class Shipped:
         return [self.folder / f"{name}.yaml" for name in names]
 
 
-DRAINS: Final = Shipped("webhook", FILES / "components/drains", _probe_drains)
-STEERING: Final = Shipped("steering", FILES / "layouts/webhook", _probe_steering)
+DRAINS: Final = Shipped("webhook", "/evictions", FILES / "components/drains", _probe_drains)
+STEERING: Final = Shipped("steering", "/pods", FILES / "layouts/webhook", _probe_steering)
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,8 +133,9 @@ def serving(
     processes = [ServiceProcess(launch(name=f"{name}-{one}")) for one in range(replicas)]
     files = shipped.files("certificates-secret", "webhook-configuration")
     secret, configuration = (yaml.safe_load(file.read_text()) for file in files)
+    path = f"{shipped.path}/{secrets.token_hex(16)}"  # a replica may not write one into a URL
     for hook in configuration["webhooks"]:
-        hook["clientConfig"] = {"url": f"https://127.0.0.1:{run.port(name)}{hook['clientConfig']['service']['path']}"}
+        hook["clientConfig"] = {"url": f"https://127.0.0.1:{run.port(name)}{path}"}
     registrations = f"{_REGISTRATIONS}/{configuration['kind'].lower()}s"
     with ExitStack() as stack:
         forwarder = stack.enter_context(Forwarder(run.port(name), [run.port(one.name) for one in processes]))
