@@ -51,7 +51,7 @@ def test_scale_down(binaries, bayplan, full, pdbs):
             wait_until(lambda: not run.scene.api.find(f"/api/v1/nodes/{node}"), "a scale-down", timeout=900, interval=2)
 
         assert len(run.gaps()) == (0 if bayplan else 3)
-        assert len(bought) == (1 if bayplan and full and pdbs else 0)  # a held pod under a PDB is counted twice
+        assert not bought
 
 
 def test_kubectl_drain_in_a_full_cluster(binaries, bayplan):

@@ -101,9 +101,7 @@ def test_with_bayplan_there_is_no_gap(binaries, version, disturb):
 
         assert not run.gaps()
         assert rests
-        # Otherwise the veto must end before the eviction, and Karpenter may look in between.
-        if version == OLDER and disturb is not restart:
-            assert bought <= NEEDED[disturb]
+        assert bought <= NEEDED[disturb]
 
 
 @pytest.mark.parametrize("disturb", NEEDED)

@@ -1,5 +1,7 @@
 """One replica behind a Service, under steady requests: what its clients notice of `kubectl drain`."""
 
+import time
+
 import pytest
 
 from controlplane import objects
@@ -9,11 +11,11 @@ from tests.e2e.services import without_load
 from tests.nodes.sites import wait
 from tests.nodes.workloads import PRE_STOP, answers, steady_requests, workload
 
-DRAINS = 10
+DRAINS = 20
 
 
 @pytest.mark.timeout(1500)
-def test_ten_drains_fail_no_request(start_cluster, record_property):
+def test_twenty_drains_fail_no_request(start_cluster, record_property):
     plane = start_cluster(2).plane
     scene, shape = Scene(plane), workload("-ready-after=3s", lifecycle=PRE_STOP, terminationGracePeriodSeconds=30)
     scene.create(objects.deployment("web", 1, shape))
@@ -27,14 +29,16 @@ def test_ten_drains_fail_no_request(start_cluster, record_property):
         return node_of(pod)
 
     def count_failures(name):
-        node = serving_node()
+        node, seconds = serving_node(), []
         with steady_requests(address) as results:
             for _ in range(DRAINS):
+                began = time.monotonic()
                 plane.kubectl("drain", node, "--ignore-daemonsets")
+                seconds.append(round(time.monotonic() - began, 1))
                 node, drained = serving_node(), node
                 assert node != drained
                 plane.kubectl("uncordon", drained)
-        record_property(name, f"{results.count(False)} of {len(results)} requests failed")
+        record_property(name, f"{results.count(False)} of {len(results)} requests failed; drains took {sorted(seconds)} s")
         return results.count(False)
 
     with draining(plane, without_load(), replicas=2):

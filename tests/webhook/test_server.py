@@ -46,7 +46,7 @@ PATH = f"/evictions/{SECRET}"
 
 def review(name="bayplan-probe", **changes):
     request = {"uid": "call-1", "operation": "CREATE", "kind": {"kind": "Eviction"}, "userInfo": {"username": "ops"}}
-    pod = {"namespace": "default", "name": name, "dryRun": name == "bayplan-probe"}
+    pod = {"namespace": "default", "name": name, "dryRun": name == "bayplan-probe", "object": {"deleteOptions": {}}}
     return json.dumps({"request": request | pod | changes})
 
 
@@ -87,7 +87,7 @@ class Served:
         self.server = stack.enter_context(closing(self.site.cluster)).server
         self.site.run(15)
         self.server.put(node("n2"))
-        self.site.cordon()
+        self.site.cordon(by="kubectl")
         self.server.put(*shipped(EMPTY_SECRET), with_path(PATH))
         self.port, admin = run.port("tls"), run.port("admin")
         self.admin = stack.enter_context(closing(AdminClient(f"http://127.0.0.1:{admin}")))
