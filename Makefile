@@ -243,7 +243,7 @@ e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane 
 e2e-as-shipped: $(INSTALLED) $(HELM) debian-packages build-control-plane ## install with the chart's defaults and as the README says, and upgrade from 0.3.0
 	$(PYTEST_RETRYING) -m e2e $(AS_SHIPPED)
 
-INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py assess_commands.py drains_as_shipped.py webhook_layout_changes.py rollback.py readme_walk.py)
+INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py assess_commands.py drains_as_shipped.py removal.py webhook_layout_changes.py rollback.py readme_walk.py)
 VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS; print(*VERSIONS)')
 
 .PHONY: e2e-installations

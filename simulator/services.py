@@ -215,6 +215,8 @@ class SimulatedDescheduler:
         self.process.handover.look()
         if holds is not None:
             holds.look()
+        if self.process.removal is not None:
+            self.process.removal.look()
         if not self._begun:
             self._begun = True
             self._turns.start("cycles", self._parts.runner.loop)

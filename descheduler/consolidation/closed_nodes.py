@@ -22,7 +22,6 @@ from policies.consolidation.immovable import goes_with_node
 from policies.consolidation.quiet import Trouble
 from policies.consolidation.reopening import (
     Opening,
-    expects_successor,
     is_waiting,
     may_take_over,
     outlasts_leader,
@@ -246,22 +245,14 @@ class ClosedNodeController:
             self._works_at = at + _WORK_EVERY
             self.on_work()
 
-    def shut_down(self) -> None:
+    def shut_down(self, *, has_successor: bool = False) -> None:
         """Open the nodes that this process has closed, unless a successor takes them over. It must hold the Lease."""
-        if self._own and self._has_successor():
+        if self._own and has_successor and outlasts_leader(self._deps.policy()):
             return
         for name in sorted(self._own):
             self._open(name, Opening(OpenCause.SHUTDOWN, "the descheduler is shutting down"))
         if self._reported and self._deps.leads():
             self._report(Counter())
-
-    def _has_successor(self) -> bool:
-        deps = self._deps
-        if deps.watch is None or deps.watch.troubles() or not outlasts_leader(deps.policy()):
-            return False
-        return expects_successor(
-            deps.watch.snapshot(), namespace=deps.namespace, pod_name=deps.holder.partition("_")[0]
-        )
 
     def _take_over(self) -> None:
         """Become the holder of the nodes that the last leader has left closed. Their deadlines stay."""

@@ -34,12 +34,10 @@ from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.surges import ROLLBACK_LASTS
-from sources.kube import listing
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi
 from sources.kube.decode.fields import MalformedObject
 from sources.kube.holds import HoldStore, holds_of
 from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming
-from sources.kube.related import named
 from sources.kube.rollbacks import ACKNOWLEDGED_WITHIN
 from sources.kube.rollouts import RolloutReader
 from sources.kube.workload_index import WorkloadIndex
@@ -135,30 +133,6 @@ class DrainController:
             self._events.write_some()
         if at >= self._tidies_at:
             self._tidy(known)
-
-    def shut_down(self) -> None:
-        """Give back the pods, unless a successor is expected: the drain may be what evicts this process."""
-        try:
-            surging = [hold for hold in self._read_holds().values() if not hold.ended]
-            if not surging or not self._deps.leads() or self._expects_successor():
-                return
-        except ApiError as error:
-            _LOG.warning("failed to read the descheduler's own Deployment: %s", error)
-            return
-        now = self._deps.watch.server_time.now()
-        why = "the descheduler is shutting down"
-        for hold in sorted(surging, key=lambda hold: -hold.started_at):  # a replacement before the pod that it replaces
-            step = holds.in_phase(hold, HoldPhase.PASSING, now, why, PassCause.HALTED)
-            for act in (self._reattach, self._store.update):
-                try:
-                    act(step)
-                except (ApiError, MalformedObject) as error:
-                    _LOG.warning("failed to end the hold of %s: %s", hold, error)
-
-    def _expects_successor(self) -> bool:
-        query = named(listing.DEPLOYMENTS, listing.LEADER, self._namespace)
-        listed = listing.list_kind(self._deps.api, query.kind, path=query.path, select={"fieldSelector": query.fields})
-        return any(owner.workload.wanted and not owner.terminating for owner in listed.values.values())
 
     def _read_holds(self) -> dict[str, EvictionHold]:
         """Return the watched holds, with this process's own writes that the watch has yet to show."""

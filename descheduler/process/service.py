@@ -5,7 +5,7 @@ The loop (`run_loop`) goes through these steps:
 1. Build the controllers (`wiring.py`).
 2. Start to watch the cluster, to compete for the Lease, and to serve the probes.
 3. Once the cluster is listed, start the controllers, and run cycles until told to stop (`cycle_runner.py`).
-4. Undo what is unfinished, and only then release the Lease.
+4. Undo what is unfinished (`removal.py`), and only then release the Lease.
 
 A single run (`run_once`) lists the cluster instead of watching it. It runs one cycle and at most one plan.
 """
@@ -24,6 +24,7 @@ from descheduler.process.config import DeschedulerConfig
 from descheduler.process.cycle_runner import CYCLES_TASK, CycleRunner
 from descheduler.process.leader_election import Elector, LeaseSettings
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
+from descheduler.process.removal import RemovalWatcher, give_back_own
 from descheduler.process.wiring import Wiring
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.metrics import Metrics
@@ -91,6 +92,7 @@ class Process:
 
         # Only the loop has these. `assemble` builds them.
         self.holds: DrainController | None = None
+        self.removal: RemovalWatcher | None = None
         self._watch: ClusterWatch | None = None
         self._plans: PlanService | None = None
         self._loop_runner: CycleRunner | None = None
@@ -133,6 +135,7 @@ class Process:
         """Show what would move in a cluster that lacks Bayplan's CRDs."""
         loaded = self.setting.policy.current
         if loaded.policy.acts:
+            give_back_own(self.setting, leads=lambda: True)  # the CRDs may have been deleted since the last run
             raise CrdsMissing(
                 "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
                 "install or upgrade the chart, which has the CRDs"
@@ -182,6 +185,7 @@ class Process:
         watch = self._watch = ClusterWatch(setting.api, settings=watch_settings, on_change=self._on_change)
         self.handover = self._wiring.closed_node_controller(watch)
         self.holds = self._wiring.drain_controller(watch)
+        self.removal = RemovalWatcher(setting, watch=watch, holds=self.holds.reflector, leads=self.elector.leads)
         plans = self._plans = self._wiring.plan_service(watch, self.handover)
         runner = self._loop_runner = self._build_runner(watch, plans)
         # A new leader has measured nothing yet. Its planner waits for the first cycle, or it would plan without load.
@@ -192,6 +196,8 @@ class Process:
         """Pass a change that the watch has seen on to the controllers."""
         if self.holds is not None:
             self.holds.heard(change)
+        if self.removal is not None:
+            self.removal.heard(change)
         self.handover.heard(change)
         if self._plans is not None:
             self._plans.heard(change)
@@ -239,19 +245,22 @@ class Process:
             threads.append(self._thread("holds", self.holds.run, stop=stop))
             # This thread only reads, so shutdown need not wait for it.
             self._thread("watch holds", self.holds.watch, stop=stop).start()
+        if self.removal is not None:
+            threads.append(self._thread("removal", self.removal.run, stop=stop))
         _start(threads)
         return threads
 
     def undo_unfinished(self) -> None:
         """Give back detached pods and open closed nodes, once the loops have ended and before the Lease is released.
 
-        No successor may come: the signal is the same for an upgrade as for an uninstall.
+        A successor takes over the surges of drains: a drain may be what evicts this process.
         """
-        if self.holds is not None:
-            self.holds.shut_down()
+        has_successor = self.removal is not None and self.removal.expects_successor()
         if self._cycle is not None:
             self._cycle.moves.give_back_all("the descheduler is shutting down")
-        self.handover.shut_down()
+        if self.removal is not None and not has_successor:
+            self.removal.clean_up()
+        self.handover.shut_down(has_successor=has_successor)
 
     # ------------------------------------------------------------------ for both
 

@@ -57,13 +57,6 @@ def may_take_over(node: Node, policy: Policy, *, namespace: str, now: float) -> 
     return outlasts_leader(policy) and ours and is_closed(node) and now < (closed_until(node) or now)
 
 
-def expects_successor(cluster: Cluster, *, namespace: str, pod_name: str) -> bool:
-    """Return whether the descheduler's workload still wants pods, which tells a drain or upgrade from an uninstall."""
-    own = (pod for pod in cluster.pods.values() if (pod.namespace, pod.name) == (namespace, pod_name))
-    refs = (cluster.workload_of[pod.uid] for pod in own if pod.uid in cluster.workload_of)
-    return any(cluster.workloads[ref].wanted for ref in refs if ref in cluster.workloads)
-
-
 def why_halted(policy: Policy, controls: Controls) -> Opening | None:
     """Return why no node may stay closed, or None."""
     if not policy.consolidates:

@@ -238,7 +238,7 @@ def is_stray(marks: Detachment, moving: Container[str] | None, *, namespace: str
     `moving` names the ongoing moves of this Bayplan installation, or is None if they are unknown. A move that cannot be
     looked up, for example because another installation started it, counts as ongoing until its deadline.
     """
-    if moving is not None and marks.move.rpartition("/")[0] in {namespace, ""}:
+    if moving is not None and marks.namespace in {namespace, ""}:
         return marks.move not in moving
     return now >= marks.deadline
 

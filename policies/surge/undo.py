@@ -26,7 +26,7 @@ class ReplicaSetState:
 
     `members` are that ReplicaSet's live pods, and `surging` its other detached pods. `wanted` is None if it could not
     be read. The same goes for `size`, the whole workload's replicas. `ready` counts the attached Ready pods of all
-    revisions, of which a rollout keeps `least`.
+    revisions, of which a rollout keeps `least`. `final` means that nobody will try again.
     """
 
     old: Pod
@@ -37,6 +37,7 @@ class ReplicaSetState:
     size: int | None = None
     ready: int = 0
     least: int = 0
+    final: bool = False
 
     @property
     def surplus(self) -> int:
@@ -87,6 +88,14 @@ def next_step(
 
     Without `is_idle`, a rollback does not wait for tasks to end.
     """
+    step = _next_safe_step(state, record, failed, is_idle)
+    # The ReplicaSet deletes an unready pod before a Ready one. That is better than a pod that stays detached for ever.
+    return Step(Verb.ATTACH) if state.final and step.verb is Verb.WAIT else step
+
+
+def _next_safe_step(
+    state: ReplicaSetState, record: EvictionRecord | None, failed: FailedEviction | None, is_idle: IdleCheck | None
+) -> Step:
     if _is_orphan(state.old):
         return _next_step_of_orphan(state, record)
     if (settled := _without_surplus(state)) is None:
@@ -115,7 +124,7 @@ def _is_orphan(pod: Pod) -> bool:
 
 def _next_step_of_orphan(state: ReplicaSetState, record: EvictionRecord | None) -> Step:
     """Kubernetes would have deleted the pod with its ReplicaSet, whatever its PDB and its annotations say."""
-    if state.ready >= (1 if state.size is None else state.size) or _overdue_by(state, record) >= 0:
+    if state.ready >= (1 if state.size is None else state.size) or _is_overdue(state, record):
         return Step(Verb.DELETE_OLD, "its ReplicaSet is gone")
     return Step(Verb.WAIT, "its ReplicaSet is gone, and its workload's new pods are not all Ready")
 
@@ -153,7 +162,7 @@ def _choose_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord | 
     """Return which of the move's two pods is evicted, or why neither may be yet."""
     old = state.old
     surge = None if record is None else record.surge
-    overdue = _overdue_by(state, record) >= 0
+    overdue = _is_overdue(state, record)
     if new.ready and not old.ready and not (surge and surge.cause is Cause.OTHER_VERSION):
         goes = not _has_veto(old) and (overdue or (surge is not None and surge.cause is Cause.POD_ENDED))
         return Step(Verb.EVICT_OLD if goes else Verb.WAIT, f"it is not Ready, and {new.name} serves in its place", new)
@@ -179,7 +188,7 @@ def _despite_own_eviction(state: ReplicaSetState, new: Pod) -> Step:
 
 def _worker_at_risk(step: Step, state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:
     """Return the worker that a step would evict, if the rollback has time to wait for its task."""
-    if record is None or record.surge is None or not record.is_worker or _overdue_by(state, record) >= 0:
+    if record is None or record.surge is None or not record.is_worker or _is_overdue(state, record):
         return None
     if step.verb is Verb.EVICT_OLD:
         return state.old
@@ -193,7 +202,7 @@ def _without_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord |
     pods = (state.old, *state.members)
     lowest = min(map(_standing, pods))
     exposed = [pod for pod in pods if _standing(pod) == lowest and pod is not new]
-    is_due = failed.lasting or _overdue_by(state, record) >= 0
+    is_due = failed.lasting or _is_overdue(state, record)
     # A pod that fails its probe at that moment would go instead. If the old pod has a veto too, all pods may have one.
     risks_veto = any(map(_has_veto, state.members)) and not _has_veto(state.old)
     if is_due and failed.may_cheapen and _standing(new) == lowest and not (_has_veto(new) or risks_veto):
@@ -254,9 +263,9 @@ def _standing(pod: Pod) -> tuple[bool, bool, bool]:
     return pod.node is not None, pod.phase is not Phase.PENDING, pod.ready
 
 
-def _overdue_by(state: ReplicaSetState, record: EvictionRecord | None) -> float:
+def _is_overdue(state: ReplicaSetState, record: EvictionRecord | None) -> bool:
     marks = record.surge if record and record.surge else state.old.detached
-    return state.now - (marks.deadline if marks else 0.0)
+    return state.final or state.now >= (marks.deadline if marks else 0.0)
 
 
 def _has_veto(pod: Pod) -> bool:

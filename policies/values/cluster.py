@@ -162,6 +162,7 @@ class Namespace:
 
     labels: Mapping[str, str] = field(default_factory=dict)
     annotations: Mapping[str, str] = field(default_factory=dict)
+    terminating: bool = False
 
 
 @dataclass(frozen=True, slots=True, order=True)

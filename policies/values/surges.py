@@ -34,6 +34,16 @@ class Detachment:
     deadline: float = 0.0
     controlled: bool = False
 
+    @property
+    def namespace(self) -> str:
+        """The namespace of the installation that has detached the pod."""
+        return self.move.rpartition("/")[0]
+
+    @property
+    def name(self) -> str:
+        """The name of the surge's record."""
+        return self.move.rpartition("/")[2]
+
 
 ROLLBACK_LASTS: Final = 60.0  # seconds for which a rollback keeps a pod unbound, at most
 

@@ -71,10 +71,12 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
     leads: Callable[[], bool],
     asks_first: bool = False,
     is_idle: IdleCheck | None = None,
+    final: bool = False,
 ) -> Reattachment:
     """Evict the replacement of a pod that the surge `move` has detached, and give that pod back.
 
-    With `asks_first`, only return the request that keeps the ReplicaSet's next pod unbound, if one is needed.
+    With `asks_first`, only return the request that keeps the ReplicaSet's next pod unbound, if one is needed. With
+    `final`, wait for nothing.
 
     Raises:
         ApiError, MalformedObject: the pod may still be detached.
@@ -85,7 +87,7 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
     for left in reversed(range(patches.ATTEMPTS)):
         if (raw := patches.read_detached(api, pod, move=move)) is None:
             return Reattachment(evicted=evicted)
-        state = read_replica_set(api, raw, now=now())
+        state = replace(read_replica_set(api, raw, now=now()), final=final)
         step = _prepare_step(api, state, record, failed, is_idle)
         if step.verb is Verb.WAIT:
             return Reattachment(obstacle=step.why, evicted=evicted)
@@ -166,7 +168,7 @@ class Undoer:
     """Undoes surges and updates their eviction records, which are in `namespace`.
 
     `stalled` says, by a pod's UID, why the last attempt left it detached. With `is_idle`, a rollback waits for a
-    worker's task.
+    worker's task. With `final`, it waits for nothing.
     """
 
     def __init__(  # noqa: PLR0913  # its collaborators
@@ -179,8 +181,10 @@ class Undoer:
         leads: Callable[[], bool],
         pause: Callable[[float], object] = time.sleep,
         is_idle: IdleCheck | None = None,
+        final: bool = False,
     ) -> None:
         self._is_idle = is_idle
+        self._final = final
         self._pause = pause
         self._server_time = ServerTime(clock)
         self._api = TimedApi(api, self._server_time)
@@ -190,28 +194,38 @@ class Undoer:
         self.stalled: dict[str, str] = {}
         self._next_attempts: dict[str, float] = {}
 
-    def give_back_all(self, message: str) -> tuple[list[Pod], list[Pod]]:
-        """Undo every surge in the cluster, including surges that other Bayplan installations started.
+    def give_back_all(self, message: str, *, only_own: bool = False) -> tuple[list[Pod], list[Pod]]:
+        """Undo every surge in the cluster. Unless `only_own` is set, that includes those of other installations.
 
         Return two lists: the pods that were reattached and the pods that are still detached.
 
         Raises:
             ApiError: the pods could not be listed.
         """
-        before = patches.list_detached(self._api)
+        before = self._list_detached(only_own=only_own)
         records = self._read_records() or {}
         marked = {pod.detached.move for pod in before if pod.detached}
         for move, record in records.items():
             if record.surging and move not in marked:
                 self.give_back(record, Cause.HALTED, message)
-        for pod in _youngest_first(before):
+        for pod in youngest_first(before):
             move = pod.detached.move if pod.detached else ""
             if move in records and records[move].surging:
                 self.give_back(records[move], Cause.HALTED, message)
             else:
                 self._restore_stray(pod, move=move, record=records.get(move))
-        left = patches.list_detached(self._api)
+        left = self._list_detached(only_own=only_own)
         return [pod for pod in before if pod.uid not in {other.uid for other in left}], left
+
+    def _list_detached(self, *, only_own: bool) -> list[Pod]:
+        pods = patches.list_detached(self._api)
+        return [pod for pod in pods if not only_own or (pod.detached and pod.detached.namespace == self._namespace)]
+
+    def give_back_unrecorded(self, pod: Pod, *, last_seen: EvictionRecord | None) -> None:
+        """Reattach a pod whose record or hold has been deleted."""
+        result = self._restore(pod, move=pod.detached.move if pod.detached else "", record=last_seen)
+        if result is not None and result.patched:
+            _LOG.warning("reattached %s, whose record or hold was deleted", pod)
 
     def give_back(self, record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
         """Undo a surge. If its pod cannot be given back, the surge stays open in the GivingBack phase."""
@@ -250,7 +264,7 @@ class Undoer:
 
         `halted` means that no surge may continue, so pods are reattached even if the ledger cannot be read.
         """
-        pods = _youngest_first(pods)
+        pods = youngest_first(pods)
         if not pods or not self._leads():
             return []
         records = self._read_records()  # after the pods: a record is written before its pod is marked
@@ -327,6 +341,7 @@ class Undoer:
                 leads=self._leads,
                 asks_first=asks_first,
                 is_idle=self._is_idle,
+                final=self._final,
             )
         except Forbidden as error:
             result = Reattachment(obstacle=f"a request was refused: {error}")
@@ -368,7 +383,7 @@ class Undoer:
         return f"{self._namespace}/{record.name}"
 
 
-def _youngest_first(pods: Iterable[Pod]) -> list[Pod]:
+def youngest_first(pods: Iterable[Pod]) -> list[Pod]:
     """Put a detached replacement before the pod that it replaces."""
     return sorted(pods, key=lambda pod: -pod.created_at)
 

@@ -8,6 +8,7 @@ from policies.values.pods import CLOSED_UNTIL
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import budget, deployment, node
 from simulator.services import OWN
+from sources.kube.listing import LEADER
 from tests.scenarios.consolidation.handover import QUICK, Kill, SpareNode
 
 
@@ -19,7 +20,7 @@ class WithAddOns(SpareNode):
         super().populate(web)
         critical = {"priorityClassName": "system-cluster-critical"}
         self.deploy("dns", "n1", "n2", uses=0.1, spec=QUICK | critical)
-        self.server.put(budget("dns", namespace="shop"), deployment("own", namespace=OWN, replicas=1, cores=0.1))
+        self.server.put(budget("dns", namespace="shop"), deployment(LEADER, namespace=OWN, replicas=1, cores=0.1))
         self.own = self.server.all("pods", OWN)[0]["metadata"]["name"]
         self.server.bind(self.own, "n1", OWN)
 
@@ -70,9 +71,9 @@ def test_the_next_leader_finishes_what_one_began_that_was_stopped_during_a_surge
 def test_a_descheduler_that_is_scaled_to_zero_opens_its_nodes():
     with WithAddOns() as site:
         site.start(lastPods="leave", name=f"{site.own}_1").hurry().until(site.is_closed)
-        site.server.put(deployment("own", namespace=OWN, replicas=0, cores=0.1))
+        site.server.put(deployment(LEADER, namespace=OWN, replicas=0, cores=0.1))
         site.run(1)
 
-        site.process.handover.shut_down()
+        site.process.undo_unfinished()
 
         assert site.cause() == "shutdown"

@@ -9,12 +9,15 @@ import yaml
 from policies.eviction.reservations import Reservation
 from policies.surge import state_machine
 from policies.values.surges import Cause, SurgePhase
+from simulator.cluster import deployment
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
 from simulator.services import OWN, SimulatedDescheduler
 from sources.kube.custom_resources import decode_record, encode_record
+from sources.kube.listing import LEADER
 from sources.policy_file import PolicyFile
 from tests.scenarios.consolidation.handover import PINNED, SpareNode, pause, rights_with
+from tests.scenarios.controls.removal import begin_deleting_namespace, delete_crds
 from tests.scenarios.plans.outcomes import plans
 
 POLICY = {
@@ -96,6 +99,14 @@ def terminate(site):
     site.cluster.descheduler = None
 
 
+def delete_namespace(site):
+    site.server.put(deployment(LEADER, namespace=OWN, replicas=2, cores=0.1))
+    begin_deleting_namespace(site.server)
+    site.run(1)
+    assert site.process.setting.stop.is_set()
+    terminate(site)
+
+
 def lose_nodes(site):
     for name in ("n5", "n6", "n7"):
         site.add_node(name)
@@ -130,6 +141,7 @@ WAYS = {
     "observe": (setting({"enforce": []}), AT_ONCE, set(), "switched-off"),
     "rejected policy": (reject_policy, AT_ONCE, set(), "policy-rejected"),
     "SIGTERM": (terminate, 0, set(), "shutdown"),
+    "the namespace is deleted": (delete_namespace, 0, set(), "shutdown"),
     "pods-not-starting": (fail_starts, AFTER_A_MINUTE, set(), "stopped"),
     "unusable-nodes": (lose_nodes, AFTER_A_MINUTE, set(), "stopped"),
     "no extender": (stop_extender, AFTER_A_MINUTE, SURGE, "stopped"),
@@ -152,3 +164,16 @@ def test_what_a_stop_undoes(way):
 
         assert (site.under_way(), site.cause("n2"), site.cause("n4")) == (left, cause, cause)
         assert (site.evicted(), site.places("solo")["n2"], site.places("misplaced")["n3"]) == ([], 1, 1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("crds", [(), ("evictionrecords",)], ids=["all", "evictionrecords"])
+@pytest.mark.expects_blind("cannot be read")
+def test_deleting_the_crds_gives_back_the_pods_of_rules_and_plans(crds):
+    with UnderWay() as site:
+        delete_crds(site.begin().server, *crds)
+
+        site.run(AT_ONCE)
+
+        assert (site.detached(), site.evicted()) == ([], [])
+        assert (site.places("solo"), site.places("misplaced")) == ({"n2": 1}, {"n3": 1})

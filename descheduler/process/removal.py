@@ -1,0 +1,168 @@
+"""Gives detached pods back when Bayplan is removed, since nothing in Kubernetes would.
+
+* The descheduler's Deployment is deleted or scaled to zero: the leader gives every pod back as it shuts down.
+* Bayplan's namespace is deleted: the process shuts down at once. The namespace controller waits only 5 s, and before
+  Kubernetes 1.33 it may then delete the ServiceAccount ahead of the pods.
+* A CRD is deleted, or a single record or hold: the leader gives back the pods that have lost theirs.
+"""
+
+import logging
+import threading
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Final
+
+from descheduler.ledger.store import LedgerStore
+from descheduler.moves.surge.undo import Undoer, youngest_first
+from descheduler.process.config import DeschedulerConfig
+from policies.drains.holds import as_record, in_phase, is_detached_for_drain
+from policies.values.cluster import NAMESPACES, PODS
+from policies.values.drains import EvictionHold, HoldPhase, PassCause
+from policies.values.evictions import EvictionRecord
+from policies.values.pods import Pod
+from sources.kube import listing
+from sources.kube.api import ApiError, KubeApi, NotFound
+from sources.kube.custom_resources import decode_record, records_path
+from sources.kube.decode.fields import MalformedObject, decode_checked
+from sources.kube.holds import HoldStore, holds_path
+from sources.kube.informers import ClusterWatch, ObjectChange, Reflector
+from sources.kube.related import named
+
+_LOG: Final = logging.getLogger("descheduler.undoing")
+_LOOK_EVERY: Final = 2.0
+_READ_SECONDS: Final = 5.0
+_SETTLE_SECONDS: Final = 1.0  # for the ReplicaSets to react to the first attempt
+_REMOVED: Final = "Bayplan is being removed"
+
+
+def give_back_own(setting: DeschedulerConfig, *, leads: Callable[[], bool]) -> None:
+    """Give back every pod that this installation has detached. The second attempt is the last that anybody makes."""
+    try:
+        _, left = _undoer(setting, leads=leads).give_back_all(_REMOVED, only_own=True)
+        if left:
+            time.sleep(_SETTLE_SECONDS)
+            _undoer(setting, leads=leads, final=True).give_back_all(_REMOVED, only_own=True)
+    except ApiError as error:
+        _LOG.warning("failed to list the detached pods; run `bayplan give-back`: %s", error)
+
+
+class RemovalWatcher:
+    """Notices that the loop's namespace, Deployment, records or holds are deleted."""
+
+    def __init__(
+        self,
+        setting: DeschedulerConfig,
+        *,
+        watch: ClusterWatch,
+        holds: Reflector[EvictionHold],
+        leads: Callable[[], bool],
+    ) -> None:
+        self._setting = setting
+        self._watch = watch
+        self._holds = holds
+        self._leads = leads
+        self._undoer = _undoer(setting, leads=leads)
+        self._detached: dict[str, Pod] = {}  # by UID, like the next two
+        self._last_seen: dict[str, EvictionRecord] = {}  # it tells the replacement from its siblings
+        self._missed: set[str] = set()
+        self._looks_at = 0.0
+
+    def heard(self, change: ObjectChange) -> None:
+        """Take a change of the cluster's watch."""
+        if change.kind == PODS:
+            pod = change.after
+            if pod and pod.detached and pod.detached.namespace == self._setting.namespace and not pod.terminating:
+                self._detached[pod.uid] = pod
+            else:
+                self._detached.pop((pod or change.before).uid, None)
+        elif change.kind == NAMESPACES and not self._setting.stop.is_set():
+            own = self._watch.get(NAMESPACES, self._setting.namespace)
+            if own is not None and own.terminating:
+                _LOG.warning("the namespace %s is being deleted; shutting down", self._setting.namespace)
+                self._setting.stop.set()
+
+    def run(self, stop: threading.Event) -> None:
+        """Look for pods without a record or hold until `stop` is set."""
+        while not stop.wait(_LOOK_EVERY):
+            self.look()
+
+    def look(self) -> None:
+        """Give back the pods whose record or hold is missing for the second time, if a look is due.
+
+        One miss is not enough: an API server that has just started may not know the CRDs yet.
+        """
+        at = self._setting.clock.monotonic()
+        if at < self._looks_at:
+            return
+        self._looks_at = at + _LOOK_EVERY
+        pods = self._detached.copy() if self._leads() else {}
+        self._last_seen = {uid: record for uid, record in self._last_seen.items() if uid in pods}
+        missing = [pod for pod in youngest_first(pods.values()) if self._is_missing(pod)]
+        for pod in missing:
+            if pod.uid in self._missed:
+                self._undoer.give_back_unrecorded(pod, last_seen=self._last_seen.get(pod.uid))
+        self._missed = {pod.uid for pod in missing}
+
+    def _is_missing(self, pod: Pod) -> bool:
+        """Return whether the API server lacks a pod's record or hold, which is written before the pod is detached."""
+        try:
+            record = self._read_record(pod)
+        except (ApiError, MalformedObject) as error:
+            return isinstance(error, NotFound)
+        if record is not None:
+            self._last_seen[pod.uid] = record
+        return False
+
+    def _read_record(self, pod: Pod) -> EvictionRecord | None:
+        api = self._setting.api
+        namespace = self._setting.namespace
+        if not is_detached_for_drain(pod, namespace):
+            path = records_path(namespace, pod.detached.name if pod.detached else "")
+            return decode_checked(decode_record, api.request("GET", path, timeout=_READ_SECONDS).body)
+        hold = self._holds.get(pod.uid)
+        if hold is None or self._holds.problem:  # the watch may be behind, or have missed the deletion
+            api.request("GET", holds_path(namespace, pod.uid), timeout=_READ_SECONDS)
+        return as_record(hold) if hold and hold.started_at else None
+
+    def expects_successor(self) -> bool:
+        """Return whether another descheduler is known to follow this one, as in an upgrade or a drain of its node."""
+        api = self._setting.api
+        namespace = self._setting.namespace
+        try:
+            namespaces = _list_named(api, listing.NAMESPACES, namespace)
+            deployments = _list_named(api, listing.DEPLOYMENTS, listing.LEADER, namespace)
+        except ApiError as error:
+            _LOG.warning("failed to read the descheduler's own Deployment: %s", error)
+            return False
+        wants_pods = any(one.workload.wanted and not one.terminating for one in deployments)
+        return wants_pods and not any(one.terminating for one in namespaces)
+
+    def clean_up(self) -> None:
+        """Give back every pod, and let the held evictions pass. Call it once the controllers have ended."""
+        if not self._leads():
+            return
+        give_back_own(self._setting, leads=self._leads)
+        store = HoldStore(self._setting.api, self._setting.namespace)
+        now = self._watch.server_time.now()
+        for uid in [uid for uid, hold in self._holds.values().items() if not hold.ended]:
+            with suppress(ApiError, MalformedObject):  # the webhook then lets it pass at its deadline
+                if (hold := store.find(uid)) is not None and not hold.ended:
+                    store.update(in_phase(hold, HoldPhase.PASSING, now, _REMOVED, PassCause.CANNOT_SURGE))
+
+
+def _undoer(setting: DeschedulerConfig, *, leads: Callable[[], bool], final: bool = False) -> Undoer:
+    return Undoer(
+        setting.api,
+        ledger_store=LedgerStore(setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock),
+        clock=setting.clock,
+        namespace=setting.namespace,
+        leads=leads,
+        pause=setting.stop.wait,
+        final=final,
+    )
+
+
+def _list_named[T](api: KubeApi, kind: listing.WatchedKind[T], name: str, namespace: str = "") -> list[T]:
+    query = named(kind, name, namespace)
+    return [*listing.list_kind(api, kind, path=query.path, select={"fieldSelector": query.fields}).values.values()]
