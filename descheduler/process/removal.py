@@ -36,15 +36,21 @@ _SETTLE_SECONDS: Final = 1.0  # for the ReplicaSets to react to the first attemp
 _REMOVED: Final = "Bayplan is being removed"
 
 
-def give_back_own(setting: DeschedulerConfig, *, leads: Callable[[], bool]) -> None:
+def give_back_own(
+    setting: DeschedulerConfig, *, leads: Callable[[], bool], last_seen: dict[str, EvictionRecord]
+) -> None:
     """Give back every pod that this installation has detached. The second attempt is the last that anybody makes."""
-    try:
-        _, left = _undoer(setting, leads=leads).give_back_all(_REMOVED, only_own=True)
-        if left:
-            time.sleep(_SETTLE_SECONDS)
-            _undoer(setting, leads=leads, final=True).give_back_all(_REMOVED, only_own=True)
-    except ApiError as error:
-        _LOG.warning("failed to list the detached pods; run `bayplan give-back`: %s", error)
+    for final in (False, True):
+        undoer = _undoer(setting, leads=leads, final=final)
+        undoer.last_seen = last_seen
+        try:
+            _, left = undoer.give_back_all(_REMOVED, only_own=True)
+        except ApiError as error:
+            _LOG.warning("failed to list the detached pods; run `bayplan give-back`: %s", error)
+            return
+        if final or not left:
+            return
+        time.sleep(_SETTLE_SECONDS)
 
 
 class RemovalWatcher:
@@ -63,9 +69,8 @@ class RemovalWatcher:
         self._holds = holds
         self._leads = leads
         self._undoer = _undoer(setting, leads=leads)
-        self._detached: dict[str, Pod] = {}  # by UID, like the next two
-        self._last_seen: dict[str, EvictionRecord] = {}  # it tells the replacement from its siblings
-        self._missed: set[str] = set()
+        self._detached: dict[str, Pod] = {}  # by UID
+        self._missed: set[str] = set()  # those whose record or hold the last look did not find
         self._looks_at = 0.0
 
     def heard(self, change: ObjectChange) -> None:
@@ -97,11 +102,11 @@ class RemovalWatcher:
             return
         self._looks_at = at + _LOOK_EVERY
         pods = self._detached.copy() if self._leads() else {}
-        self._last_seen = {uid: record for uid, record in self._last_seen.items() if uid in pods}
+        self._undoer.last_seen = {uid: record for uid, record in self._undoer.last_seen.items() if uid in pods}
         missing = [pod for pod in youngest_first(pods.values()) if self._is_missing(pod)]
         for pod in missing:
             if pod.uid in self._missed:
-                self._undoer.give_back_unrecorded(pod, last_seen=self._last_seen.get(pod.uid))
+                self._undoer.give_back_unrecorded(pod)
         self._missed = {pod.uid for pod in missing}
 
     def _is_missing(self, pod: Pod) -> bool:
@@ -111,7 +116,7 @@ class RemovalWatcher:
         except (ApiError, MalformedObject) as error:
             return isinstance(error, NotFound)
         if record is not None:
-            self._last_seen[pod.uid] = record
+            self._undoer.last_seen[pod.uid] = record
         return False
 
     def _read_record(self, pod: Pod) -> EvictionRecord | None:
@@ -142,7 +147,7 @@ class RemovalWatcher:
         """Give back every pod, and let the held evictions pass. Call it once the controllers have ended."""
         if not self._leads():
             return
-        give_back_own(self._setting, leads=self._leads)
+        give_back_own(self._setting, leads=self._leads, last_seen=self._undoer.last_seen)
         store = HoldStore(self._setting.api, self._setting.namespace)
         now = self._watch.server_time.now()
         for uid in [uid for uid, hold in self._holds.values().items() if not hold.ended]:

@@ -135,7 +135,8 @@ class Process:
         """Show what would move in a cluster that lacks Bayplan's CRDs."""
         loaded = self.setting.policy.current
         if loaded.policy.acts:
-            give_back_own(self.setting, leads=lambda: True)  # the CRDs may have been deleted since the last run
+            # The CRDs may have been deleted since the last run.
+            give_back_own(self.setting, leads=lambda: True, last_seen={})
             raise CrdsMissing(
                 "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
                 "install or upgrade the chart, which has the CRDs"

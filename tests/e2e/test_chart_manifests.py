@@ -44,6 +44,7 @@ INSTALLATIONS = [
 # What the templates derive from the policy and the cluster. Other tests check each of these.
 DERIVED_FIELDS = {
     "app.kubernetes.io/name",
+    "argocd.argoproj.io/sync-wave",
     "bayplan.dev/layout",
     "helm.sh/resource-policy",
     "namespaceSelector",

@@ -116,6 +116,6 @@ def test_under_argo_cd_only_roles_depend_on_a_listed_namespace(render, layout):
     for (_, namespace, _), raw in objects.items():
         annotations = raw["metadata"].get("annotations", {})
         events = set(annotations.get("helm.sh/hook", "").split(","))
-        assert "argocd.argoproj.io/sync-wave" not in annotations
+        assert annotations.get("argocd.argoproj.io/sync-wave") in ({None} if namespace == "shop" else {None, "-1"})
         assert not events & {"post-install", "post-upgrade"}
         assert events == {""} or namespace in {None, NAMESPACE}

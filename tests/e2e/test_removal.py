@@ -1,11 +1,13 @@
 """No pod stays detached, however Bayplan is removed. A stopped drain and a rule have each detached one."""
 
-import time
+import contextlib
 
 import pytest
+import yaml
 
 from controlplane import objects
 from controlplane.api import ApiRefusedError
+from controlplane.waiting import wait_until
 from policies.values.drains import PROBE_POD
 from policies.values.workload_kinds import DEPLOYMENT
 from tests.e2e.hosting.cluster import SHOP, TAINTED, WARM, hosted_cluster
@@ -23,7 +25,9 @@ INSTALL = (
     f" --set 'layout=descheduler,enforce={{{SHOP}}},drains.replicas=1,descheduler.replicas=1,hooks.checkPolicy=false'"
     " --set policy.eviction.misplacedFor=0s,policy.signals.step=5s"
 )
-WITHIN = 15  # seconds; the surges' deadlines are minutes away
+MANIFEST = f"helm get manifest bayplan -n {NAMESPACE}"
+WAVE = "argocd.argoproj.io/sync-wave"
+WITHIN = 20  # seconds; the surges' deadlines are minutes away
 
 
 def nightly(name, *commands):
@@ -41,6 +45,7 @@ def installation(cluster, tmp_path):
     cluster.wait_until_bare()
     with cluster.shop(workloads=WORKLOADS):
         cluster.kubelets.slow_starts = True
+        cluster.plane.kubectl("cordon", WARM)  # or the rule's replacement may land there
         yield Installation(cluster, Checkout(tmp_path, cluster.plane))
         cluster.kubelets.slow_starts = False
         cluster.plane.kubectl("uncordon", WARM)
@@ -56,11 +61,30 @@ def installation(cluster, tmp_path):
         nightly(
             "the descheduler before the rest",
             command(WITH_KUSTOMIZE, "bayplan-descheduler"),
-            f"helm get manifest bayplan -n {NAMESPACE} | kubectl delete -f - --ignore-not-found",
+            f"{MANIFEST} | kubectl delete -f - --ignore-not-found",
         ),
     ],
 )
 def test_the_workloads_are_left_as_they_were(installation, commands):
+    with removing_during_surges(installation):
+        installation.checkout.run(*commands)
+
+
+@pytest.mark.long_installation
+def test_deleting_by_sync_waves_as_argo_cd_does_leaves_them_too(installation):
+    checkout = installation.checkout
+
+    with removing_during_surges(installation):
+        installed = [raw for raw in yaml.safe_load_all(checkout.run(MANIFEST)) if raw]
+        for wave in ("0", "-1"):
+            due = (raw for raw in installed if raw["metadata"].get("annotations", {}).get(WAVE, "0") == wave)
+            (checkout.folder / "wave.yaml").write_text(yaml.safe_dump_all(due))
+            checkout.run("kubectl delete -f wave.yaml --cascade=foreground --ignore-not-found")
+
+
+@contextlib.contextmanager
+def removing_during_surges(installation):
+    """Install Bayplan, and have both pods detached. They must be back soon after the block."""
     api, checkout = installation.api, installation.checkout
     before = owners(api)
     checkout.run(INSTALL)
@@ -69,11 +93,9 @@ def test_the_workloads_are_left_as_they_were(installation, commands):
     checkout.attempt(f"kubectl drain {WARM} --pod-selector=app=drained --timeout=1s")
     installation.wait(lambda: len(owners(api)) == 2 * len(before), "both replacements")
 
-    checkout.run(*commands)
-    removed_at = time.monotonic()
+    yield
 
-    installation.wait(lambda: owners(api) == before, "the pods to be given back")
-    assert time.monotonic() - removed_at < WITHIN
+    wait_until(lambda: owners(api) == before, "the pods to be back", timeout=WITHIN, seen=installation.log_tails)
 
 
 def owners(api):

@@ -95,6 +95,10 @@
         {{- /* Not in crds/, which Helm never upgrades. Kept at uninstall, since the records would go with them. */ -}}
         {{- $_ := merge $object.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) -}}
       {{- end -}}
+      {{- if regexMatch "^files/(common/descheduler-rbac|components/surge/(rbac|fence))" $path -}}
+        {{- /* Argo CD deletes a lower wave later, so the descheduler can re-attach its pods as it shuts down. */ -}}
+        {{- $_ := set $object.metadata "annotations" (merge (dict) ($object.metadata.annotations | default dict) (dict "argocd.argoproj.io/sync-wave" "-1")) -}}
+      {{- end -}}
       {{- include "bayplan.print" (dict "root" $ "object" $object) -}}
       {{- if and (eq $path "files/layouts/base/scheduler.yaml") (eq $object.kind "Deployment") (not $.Values.scheduler.tag) -}}
         {{- print "# kube-scheduler must match the cluster's version: pass --kube-version to `helm template`, or set scheduler.tag.\n" -}}

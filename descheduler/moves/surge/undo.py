@@ -167,8 +167,9 @@ def is_acknowledged(api: KubeApi, namespace: str, pod_uid: str, *, now: float) -
 class Undoer:
     """Undoes surges and updates their eviction records, which are in `namespace`.
 
-    `stalled` says, by a pod's UID, why the last attempt left it detached. With `is_idle`, a rollback waits for a
-    worker's task. With `final`, it waits for nothing.
+    `stalled` says, by a pod's UID, why the last attempt left it detached. `last_seen` stands in for a record or hold
+    that is gone, and tells the replacement from its siblings. With `is_idle`, a rollback waits for a worker's task.
+    With `final`, it waits for nothing.
     """
 
     def __init__(  # noqa: PLR0913  # its collaborators
@@ -192,6 +193,7 @@ class Undoer:
         self._namespace = namespace
         self._leads = leads
         self.stalled: dict[str, str] = {}
+        self.last_seen: dict[str, EvictionRecord] = {}
         self._next_attempts: dict[str, float] = {}
 
     def give_back_all(self, message: str, *, only_own: bool = False) -> tuple[list[Pod], list[Pod]]:
@@ -221,9 +223,9 @@ class Undoer:
         pods = patches.list_detached(self._api)
         return [pod for pod in pods if not only_own or (pod.detached and pod.detached.namespace == self._namespace)]
 
-    def give_back_unrecorded(self, pod: Pod, *, last_seen: EvictionRecord | None) -> None:
+    def give_back_unrecorded(self, pod: Pod) -> None:
         """Reattach a pod whose record or hold has been deleted."""
-        result = self._restore(pod, move=pod.detached.move if pod.detached else "", record=last_seen)
+        result = self._restore(pod, move=pod.detached.move if pod.detached else "", record=self.last_seen.get(pod.uid))
         if result is not None and result.patched:
             _LOG.warning("reattached %s, whose record or hold was deleted", pod)
 
@@ -292,7 +294,7 @@ class Undoer:
     def _restore_stray(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
         """Reattach a pod whose record has ended, or is gone."""
         if record is None or record.surge is None:
-            return self._restore(pod, move=move, record=self._read_hold(pod, move))
+            return self._restore(pod, move=move, record=self._read_hold(pod, move) or self.last_seen.get(pod.uid))
         record, result = self._restore_recorded(pod, move=move, record=record)
         self._store(record, _with_request(record, None))
         return result

@@ -115,6 +115,11 @@ CASES = {
     "an orphan at zero": ({"old": replace(OLD, owner=None), "size": 0}, "DELETE_OLD"),
     "an orphan that serves": ({"old": replace(OLD, owner=None), "size": 2, "ready": 1}, "WAIT"),
     "an orphan, overdue": ({"old": replace(OLD, owner=None), "size": 2, "now": DEADLINE}, "DELETE_OLD"),
+    "the last attempt": ({"final": True}, "EVICT_NEW new"),
+    "the last attempt, unready": ({"final": True, "old": unready(OLD)}, "EVICT_OLD new"),
+    "the last attempt, a budget": ({"final": True, "failed": BUDGET}, "CHEAPEN_NEW new"),
+    "the last attempt, no right and no cost": ({"final": True, "failed": NO_COST}, "ATTACH"),
+    "the last attempt, an orphan": ({"final": True, "old": replace(OLD, owner=None), "size": 2}, "DELETE_OLD"),
 }
 
 

@@ -151,7 +151,8 @@ def test_a_record_that_cannot_be_read_is_not_taken_for_deleted(site, fault, time
     assert (pods_of(site), len(site.detached())) == (both, 1)
 
 
-def test_a_deleted_hold_still_tells_the_replacement_from_a_younger_sibling(site):
+@pytest.mark.parametrize("remove", [delete_all_crds, delete_crds_and_at_once_the_deployment])
+def test_a_deleted_hold_still_tells_the_replacement_from_a_younger_sibling(site, remove):
     start(site)
     stop_a_drain(site)
     replacement = site.hold().replacement
@@ -159,7 +160,7 @@ def test_a_deleted_hold_still_tells_the_replacement_from_a_younger_sibling(site)
     site.run(2)
     others = [name for name in pods_of(site) if name != replacement]
 
-    delete_all_crds(site)
+    remove(site)
 
     assert (pods_of(site), site.detached()) == (others, [])
 

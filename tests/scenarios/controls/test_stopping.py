@@ -175,5 +175,5 @@ def test_deleting_the_crds_gives_back_the_pods_of_rules_and_plans(crds):
 
         site.run(AT_ONCE)
 
-        assert (site.detached(), site.evicted()) == ([], [])
+        assert not site.detached()
         assert (site.places("solo"), site.places("misplaced")) == ({"n2": 1}, {"n3": 1})

@@ -4,9 +4,6 @@ kind: CronJob
 metadata:
   name: bayplan-descheduler
   namespace: bayplan-system
-  annotations:
-    # Argo CD deletes this first, so that it still has its permissions when it re-attaches its pods.
-    argocd.argoproj.io/sync-wave: "1"
 spec:
   schedule: "*/2 * * * *"
   # A Job on an unreachable node never finishes, deadline or not, so Forbid would stop all later runs.

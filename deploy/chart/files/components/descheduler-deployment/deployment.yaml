@@ -3,9 +3,6 @@ kind: Deployment
 metadata:
   name: bayplan-descheduler
   namespace: bayplan-system
-  annotations:
-    # Argo CD deletes this first, so that it still has its permissions when it re-attaches its pods.
-    argocd.argoproj.io/sync-wave: "1"
 spec:
   replicas: 2  # one holds the Lease and acts, the other takes over
   selector:
