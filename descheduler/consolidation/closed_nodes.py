@@ -245,9 +245,9 @@ class ClosedNodeController:
             self._works_at = at + _WORK_EVERY
             self.on_work()
 
-    def shut_down(self, *, has_successor: bool = False) -> None:
+    def shut_down(self, *, expects_successor: Callable[[], bool] = lambda: False) -> None:
         """Open the nodes that this process has closed, unless a successor takes them over. It must hold the Lease."""
-        if self._own and has_successor and outlasts_leader(self._deps.policy()):
+        if self._own and outlasts_leader(self._deps.policy()) and expects_successor():
             return
         for name in sorted(self._own):
             self._open(name, Opening(OpenCause.SHUTDOWN, "the descheduler is shutting down"))

@@ -143,14 +143,15 @@ class RemovalWatcher:
         wants_pods = any(one.workload.wanted and not one.terminating for one in deployments)
         return wants_pods and not any(one.terminating for one in namespaces)
 
-    def clean_up(self) -> None:
-        """Give back every pod, and let the held evictions pass. Call it once the controllers have ended."""
-        if not self._leads():
+    def shut_down(self) -> None:
+        """Unless a successor is expected, give back every pod and let the held evictions pass."""
+        held = [uid for uid, hold in self._holds.values().items() if not hold.ended]
+        if not (held or self._detached) or not self._leads() or self.expects_successor():
             return
         give_back_own(self._setting, leads=self._leads, last_seen=self._undoer.last_seen)
         store = HoldStore(self._setting.api, self._setting.namespace)
         now = self._watch.server_time.now()
-        for uid in [uid for uid, hold in self._holds.values().items() if not hold.ended]:
+        for uid in held:
             with suppress(ApiError, MalformedObject):  # the webhook then lets it pass at its deadline
                 if (hold := store.find(uid)) is not None and not hold.ended:
                     store.update(in_phase(hold, HoldPhase.PASSING, now, _REMOVED, PassCause.CANNOT_SURGE))

@@ -256,12 +256,11 @@ class Process:
 
         A successor takes over the surges of drains: a drain may be what evicts this process.
         """
-        has_successor = self.removal is not None and self.removal.expects_successor()
         if self._cycle is not None:
             self._cycle.moves.give_back_all("the descheduler is shutting down")
-        if self.removal is not None and not has_successor:
-            self.removal.clean_up()
-        self.handover.shut_down(has_successor=has_successor)
+        if self.removal is not None:
+            self.removal.shut_down()
+            self.handover.shut_down(expects_successor=self.removal.expects_successor)
 
     # ------------------------------------------------------------------ for both
 

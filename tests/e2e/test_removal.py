@@ -16,7 +16,7 @@ from tests.manifests import NAMESPACE
 from tests.nodes.guide import REGISTRY, Checkout
 from tests.upgrade_page import UNINSTALL, WITH_KUSTOMIZE, command
 
-pytestmark = [pytest.mark.together, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.together, pytest.mark.timeout(300), pytest.mark.expects_blind("could not be read")]
 
 PODS = f"/api/v1/namespaces/{SHOP}/pods"
 WORKLOADS = {(SHOP, "drained"): ([WARM], objects.PodShape()), (SHOP, "misplaced"): ([TAINTED], objects.PodShape())}
