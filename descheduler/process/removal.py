@@ -16,6 +16,7 @@ from typing import Final
 from descheduler.ledger.store import LedgerStore
 from descheduler.moves.surge.undo import Undoer, youngest_first
 from descheduler.process.config import DeschedulerConfig
+from descheduler.reporting.metrics import Metrics
 from policies.drains.holds import as_record, in_phase, is_detached_for_drain
 from policies.values.cluster import NAMESPACES, PODS
 from policies.values.drains import EvictionHold, HoldPhase, PassCause
@@ -62,11 +63,13 @@ class RemovalWatcher:
         *,
         watch: ClusterWatch,
         holds: Reflector[EvictionHold],
+        metrics: Metrics,
         leads: Callable[[], bool],
     ) -> None:
         self._setting = setting
         self._watch = watch
         self._holds = holds
+        self._metrics = metrics
         self._leads = leads
         self._undoer = _undoer(setting, leads=leads)
         self._detached: dict[str, Pod] = {}  # by UID
@@ -105,8 +108,9 @@ class RemovalWatcher:
         self._undoer.last_seen = {uid: record for uid, record in self._undoer.last_seen.items() if uid in pods}
         missing = [pod for pod in youngest_first(pods.values()) if self._is_missing(pod)]
         for pod in missing:
-            if pod.uid in self._missed:
-                self._undoer.give_back_unrecorded(pod)
+            if pod.uid in self._missed and self._undoer.give_back_unrecorded(pod):
+                _LOG.warning("reattached %s, whose record or hold was deleted", pod)
+                self._metrics.strays.inc()
         self._missed = {pod.uid for pod in missing}
 
     def _is_missing(self, pod: Pod) -> bool:

@@ -186,7 +186,9 @@ class Process:
         watch = self._watch = ClusterWatch(setting.api, settings=watch_settings, on_change=self._on_change)
         self.handover = self._wiring.closed_node_controller(watch)
         self.holds = self._wiring.drain_controller(watch)
-        self.removal = RemovalWatcher(setting, watch=watch, holds=self.holds.reflector, leads=self.elector.leads)
+        self.removal = RemovalWatcher(
+            setting, watch=watch, holds=self.holds.reflector, metrics=self.metrics, leads=self.elector.leads
+        )
         plans = self._plans = self._wiring.plan_service(watch, self.handover)
         runner = self._loop_runner = self._build_runner(watch, plans)
         # A new leader has measured nothing yet. Its planner waits for the first cycle, or it would plan without load.

@@ -223,11 +223,10 @@ class Undoer:
         pods = patches.list_detached(self._api)
         return [pod for pod in pods if not only_own or (pod.detached and pod.detached.namespace == self._namespace)]
 
-    def give_back_unrecorded(self, pod: Pod) -> None:
-        """Reattach a pod whose record or hold has been deleted."""
+    def give_back_unrecorded(self, pod: Pod) -> bool:
+        """Reattach a pod whose record or hold has been deleted, and return whether that was done."""
         result = self._restore(pod, move=pod.detached.move if pod.detached else "", record=self.last_seen.get(pod.uid))
-        if result is not None and result.patched:
-            _LOG.warning("reattached %s, whose record or hold was deleted", pod)
+        return result is not None and result.patched
 
     def give_back(self, record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
         """Undo a surge. If its pod cannot be given back, the surge stays open in the GivingBack phase."""
