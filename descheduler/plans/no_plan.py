@@ -49,7 +49,7 @@ class NoPlanReporter:
         self.memory.why_none = unlisted(pods) or why
         self.unplanned = tuple(pods)
         if deps.leads():
-            hints = ((pod, unlisted([pod])) for pod in pods)
+            hints = ((pod, unlisted([pod], reader=pod.namespace)) for pod in pods)
             deps.events.tell(
                 event for pod, hint in hints for event in outcome.no_plan_events([pod], hint or why, key=hint)
             )

@@ -6,7 +6,7 @@ swap that needs an unlisted pod is observed too. Relief for a listed pod that wo
 """
 
 import math
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -26,7 +26,7 @@ class UnlistedFindings:
     """Remembers which waiting pods the last observed plan would seat, since real searches go on failing for them."""
 
     _seated: frozenset[str] = frozenset()
-    _why: str = ""
+    _names: Sequence[str] = ()
     _policy_hash: str = ""
     _room_at: float = field(default=-math.inf, init=False)
 
@@ -34,7 +34,7 @@ class UnlistedFindings:
         """Take the result of an observed search for waiting pods. Return the listed pods for which it is news."""
         if (computed := result.computed) is None or computed.why_none == SAME_STATE:
             return []
-        before = (self._seated, self._why)
+        before = (self._seated, self._names)
         plan = computed.plan
         policy = loaded.policy
         if plan is None or computed.question is None or not (names := unlisted_in(plan, policy)):
@@ -45,13 +45,15 @@ class UnlistedFindings:
         )
         self._seated = frozenset(entry.uid for entry in served)
         self._policy_hash = loaded.hash
-        self._why = f"room could be made, but {describe_unlisted(names)}"
+        self._names = names
         pods = computed.question.context.cluster.pods
-        return [] if before == (self._seated, self._why) else [pods[uid] for uid in sorted(self._seated)]
+        return [] if before == (self._seated, self._names) else [pods[uid] for uid in sorted(self._seated)]
 
-    def why_waiting(self, pods: Iterable[Pod], loaded: LoadedPolicy) -> str:
+    def why_waiting(self, pods: Iterable[Pod], loaded: LoadedPolicy, *, reader: str = "") -> str:
         """Return which namespaces would make room for one of these pods, or nothing."""
-        return self._why if loaded.hash == self._policy_hash and any(pod.uid in self._seated for pod in pods) else ""
+        if loaded.hash != self._policy_hash or not any(pod.uid in self._seated for pod in pods):
+            return ""
+        return f"room could be made, but {describe_unlisted(self._names, reader=reader)}"
 
     def ask_about_room(self, result: PlanningResult, loaded: LoadedPolicy, queue: PlanRequestQueue, now: float) -> None:
         """Ask now and then for an observed plan, if the listed pods cannot free the room of `plan.keepRoom`."""

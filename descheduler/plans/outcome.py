@@ -185,12 +185,16 @@ def start_events(plan: Plan, namespace: str, *, unlisted: Sequence[str] = ()) ->
     moves = sum(entry.action is PlanAction.MOVE for entry in plan.entries)
     evicts = sum(entry.action is PlanAction.EVICT for entry in plan.entries)
     words = f"{verb}{grown}place {plan.seats}, move {moves}, evict {evicts} pods (trigger {plan.cause})"
-    more = f"; {describe_unlisted(unlisted)}" if unlisted else ""
     plan_reason = event_reasons.PLAN_OBSERVED if plan.observing else event_reasons.PLAN_INSTALLED
     pod_reason = event_reasons.WOULD_PLAN if plan.observing else event_reasons.PLANNED
-    yield _about_plan(plan, namespace, plan_reason, words + more)
+    yield _about_plan(plan, namespace, plan_reason, words + _needs(unlisted, reader=namespace))
     for entry in plan.entries:
-        yield _about_pod(entry, plan, pod_reason, _describe_entry(entry, plan) + more)
+        message = _describe_entry(entry, plan, _needs(unlisted, reader=entry.namespace))
+        yield _about_pod(entry, plan, pod_reason, message)
+
+
+def _needs(unlisted: Sequence[str], *, reader: str) -> str:
+    return f"; {describe_unlisted(unlisted, reader=reader)}" if unlisted else ""
 
 
 def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: str) -> None:
@@ -232,7 +236,7 @@ def no_plan_events(pods: Iterable[Pod], why: str, *, key: str = "") -> Iterator[
         yield about_pod(pod, reason=event_reasons.NO_PLAN, message=f"no plan {what}: {why}", key=key)
 
 
-def _describe_entry(entry: PlanEntry, plan: Plan) -> str:
+def _describe_entry(entry: PlanEntry, plan: Plan, needs: str = "") -> str:
     match entry.action:
         case PlanAction.PLACE:
             what = f"{'gets room for its resize on' if entry.tie is Tie.RESIZE else 'goes to'} {entry.target}"
@@ -240,7 +244,7 @@ def _describe_entry(entry: PlanEntry, plan: Plan) -> str:
             what = f"moves from {entry.source} to {entry.target}{', replacement first,' if entry.surge else ''}"
         case _:
             what = f"leaves {entry.source}"
-    return f"{entry} {what} by plan {plan.name}. {entry.reason} (policy {plan.policy_hash})"
+    return f"{entry} {what} by plan {plan.name}{needs}. {entry.reason} (policy {plan.policy_hash})"
 
 
 def _about_plan(plan: Plan, namespace: str, reason: str, message: str, *, warns: bool = False) -> Notice:

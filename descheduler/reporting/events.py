@@ -2,6 +2,8 @@
 
 An event's name contains a hash of its object, reason and key, so a new process increments the existing event instead of
 creating another. A failed write is only logged and counted.
+
+Whoever can view a namespace reads its Events, so none is written with anything of another namespace.
 """
 
 import hashlib
@@ -13,6 +15,7 @@ from datetime import UTC, datetime
 from typing import Any, Final, Literal
 
 from policies.values.cluster import WorkloadRef
+from policies.values.other_namespaces import confined_to
 from policies.values.pods import Pod
 from policies.values.workload_kinds import KINDS
 from sources.kube import api
@@ -52,6 +55,11 @@ class Notice:
         """The name of the event, which is the same in every run."""
         words = f"{self.kind}/{self.namespace}/{self.name}/{self.uid}/{self.reason}/{self.key}"
         return f"{self.name[:_LONGEST_NAME]}.{hashlib.sha256(words.encode()).hexdigest()[:16]}"
+
+    @property
+    def published(self) -> str:
+        """As much of the message as the readers of the event's namespace may see."""
+        return confined_to(self.namespace or _NAMESPACE, self.message)[:_LONGEST_MESSAGE]
 
 
 def about_pod(pod: Pod, *, reason: str, message: str, key: str = "") -> Notice:
@@ -134,7 +142,7 @@ class EventWriter:
         seen = self._api.request("GET", path, timeout=2.0).body
         change = {
             "count": int(seen.get("count") or 1) + 1,
-            "message": notice.message[:_LONGEST_MESSAGE],
+            "message": notice.published,
             "lastTimestamp": self._stamp(),
         }
         self._api.request("PATCH", path, body=change, content_type="application/merge-patch+json", timeout=2.0)
@@ -150,7 +158,7 @@ class EventWriter:
             "metadata": {"name": notice.event_name, "namespace": notice.namespace or _NAMESPACE},
             "involvedObject": involved | ({"apiVersion": version} if version else {}),
             "reason": notice.reason,
-            "message": notice.message[:_LONGEST_MESSAGE],
+            "message": notice.published,
             "type": notice.type,
             "source": {"component": COMPONENT},
             "reportingComponent": COMPONENT,

@@ -42,9 +42,10 @@ def unlisted_in(plan: Plan, policy: Policy) -> list[str]:
     return sorted(filterfalse(policy.acts_in, names))
 
 
-def describe_unlisted(names: Sequence[str]) -> str:
-    """Say which namespaces to add, all of them."""
-    return f"that needs {', '.join(names)} in the list enforce"
+def describe_unlisted(names: Sequence[str], *, reader: str = "") -> str:
+    """Say which namespaces to add. The team of the namespace `reader` learns no other's name."""
+    shown = dict.fromkeys(name if reader in {"", name} else "another namespace" for name in names)
+    return f"that needs {', '.join(shown)} in the list enforce"
 
 
 def why_only_observed(plan: Plan, policy: Policy) -> str:

@@ -384,6 +384,8 @@ def _refused(
         candidate = purpose.candidate(entry, context.cluster.pods[entry.uid])
         refusal = refusal_in_turn(candidate, context, resting=resting)
         if refusal is not None:
-            return refusal
+            # The teams of the plan's other pods are told too, but only up to this name.
+            is_named = refusal.message.startswith(str(entry))
+            return refusal if is_named else replace(refusal, message=f"{entry}: {refusal.message}")
         context = context.plus(Victim(candidate=candidate, destination=entry.target))
     return None

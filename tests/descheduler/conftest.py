@@ -9,7 +9,10 @@ from policies.values.pods import Pod
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from tests.builders import make_pod
+from tests.leaks import no_leak
 from tests.raw import raw_pod
+
+__all__ = ["no_leak"]
 
 PutPod = Callable[..., Pod]
 

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 
 from controlplane.objects import Object
+from policies.values.other_namespaces import WITHHELD
 from tests.e2e import doubling
 from tests.e2e.doubling import Pair
 from tests.e2e.plan_sights import phase_of, reason_of
@@ -62,6 +63,6 @@ def test_a_plan_whose_target_is_tainted_before_its_validation_is_repaired(plans:
 def _ended(plans: Planning, plan: Object, *pairs: Pair) -> str:
     """Return how a plan ended, once people are told, nothing is kept back, and everybody is bound."""
     plans.wait_released()
-    assert plans.wait_told(plan) == reason_of(plan)
+    assert reason_of(plan).startswith(plans.wait_told(plan).removesuffix(WITHHELD))
     doubling.all_bound(plans, pairs)
     return phase_of(plan)

@@ -3,6 +3,7 @@
 from descheduler.reporting import events
 from descheduler.reporting.events import EventWriter, Notice
 from policies.values.cluster import WorkloadRef
+from policies.values.other_namespaces import WITHHELD
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
@@ -99,3 +100,14 @@ def test_long_messages_and_names_are_cut_to_what_the_api_takes(server: ApiServer
     assert len(event["metadata"]["name"]) <= 253
     assert len(event["message"]) == 1024
     assert "apiVersion" not in event["involvedObject"]
+
+
+def test_an_event_on_a_node_names_only_what_is_in_default_also_when_it_is_repeated(server: ApiServer) -> None:
+    message = "default/web-0 is pending; lab/model-0 uses 3 cores"
+    notice = events.about_node("n1", "uid-n1", reason="NodeOpened", message=message)
+
+    for count in (1, 2):
+        writer(server).tell([notice])
+
+        (event,) = server.all("events")
+        assert (event["count"], event["message"]) == (count, f"default/web-0 is pending; {WITHHELD}")

@@ -27,7 +27,9 @@ def test_a_rail_protects_pods_from_plans_too() -> None:
         two_moves(), replace(two_moves().pods["uid-api-0"], annotations={"bayplan.dev/no-evict": "true"})
     )
 
-    assert said(make_plan(vetoed, move=BOTH), vetoed) == "veto: annotation bayplan.dev/no-evict='true' on the pod"
+    assert said(make_plan(vetoed, move=BOTH), vetoed) == (
+        "veto: default/api-0: annotation bayplan.dev/no-evict='true' on the pod"
+    )
 
 
 def test_pdbs_are_counted_jointly() -> None:
@@ -38,9 +40,9 @@ def test_pdbs_are_counted_jointly() -> None:
 
     plan = make_plan(two_moves(), move=BOTH)
     assert said(plan, pdb(2)) is None
-    assert said(plan, pdb(1)) == "pdb: PDB default/team allows 1, 1 used by this cycle"
+    assert said(plan, pdb(1)) == "pdb: default/api-0: PDB default/team allows 1, 1 used by this cycle"
     assert said(plan, pdb(None)) == (
-        "pdb: cannot tell what PDB default/team allows: its status is missing or out of date"
+        "pdb: default/web-0: cannot tell what PDB default/team allows: its status is missing or out of date"
     )
 
 
@@ -50,14 +52,16 @@ def test_limits_are_counted_jointly_with_the_ledger() -> None:
 
     assert said(plan, two_moves(), policy) is None
     assert said(plan, two_moves(), policy, records=(record,)) == (
-        "limits: node limit of 2 per 10 min in plan.eviction.limits: 2 used, next in 9 min"
+        "limits: default/api-0: node limit of 2 per 10 min in plan.eviction.limits: 2 used, next in 9 min"
     )
 
 
 def test_one_pod_of_a_workload_goes_in_a_plan() -> None:
     plan = make_plan(two_moves(), move={"web-0": "n2", "web-1": "n3"})
 
-    assert said(plan, two_moves()) == ("in-flight: default/web-0 of Deployment default/web was chosen in this cycle")
+    assert said(plan, two_moves()) == (
+        "in-flight: default/web-1: default/web-0 of Deployment default/web was chosen in this cycle"
+    )
 
 
 def test_what_a_plan_failed_with_lately_is_refused() -> None:
@@ -65,6 +69,7 @@ def test_what_a_plan_failed_with_lately_is_refused() -> None:
 
     reason = said(the_papers_plan(), the_paper(), resting={pair: NOW + 60})
 
-    assert (
-        reason == "failed-plan: a plan that moved Deployment default/web off n2 failed: in cool-down for another 1 min"
+    assert reason == (
+        "failed-plan: default/web-2: "
+        "a plan that moved Deployment default/web off n2 failed: in cool-down for another 1 min"
     )

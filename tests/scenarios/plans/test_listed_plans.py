@@ -116,7 +116,8 @@ def test_a_waiting_pod_learns_which_namespace_to_add_and_is_then_seated(teams):
 
     assert [(plan.observing, NEEDS_SEARCH in plan.reason) for plan in teams.plans()] == [(True, True)]
     assert NEEDS_SEARCH in teams.report()["status"]["noPlan"]["reason"]
-    assert NEEDS_SEARCH in str([one for one in teams.server.all("events", "shop") if one["reason"] == "NoPlan"])
+    told = {one["message"] for one in teams.server.all("events", "shop") if one["reason"] == "NoPlan"}
+    assert "no plan places it: room could be made, but that needs another namespace in the list enforce" in told
     assert (teams.places("index"), teams.evicted(), teams.totals(Figure.PODS_SEATED)) == ({"n1": 1}, [], [0, 1])
 
     teams.relist("shop", "search")

@@ -57,6 +57,7 @@ _EVENTS: Final = """\
 ## Events
 
 Bayplan writes Events on the pod, its workload or its node. A repeat raises the count of the existing Event. \
+A message ends where it would name something in another namespace. The EvictionRecord or PlacementPlan has the rest. \
 To see those of one workload, run:
 
 ```console

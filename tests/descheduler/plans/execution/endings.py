@@ -3,6 +3,7 @@
 from functools import cache
 from typing import Any
 
+from policies.values.other_namespaces import confined_to
 from policies.values.plans import PlanPhase
 from tests.descheduler.plans.site import Site
 from tests.manifests import FILES, documents
@@ -36,6 +37,6 @@ def told(site: Site, end: PlanPhase) -> None:
         for one in site.server.all("events")
         if one["reason"] == f"Plan{end}" and one["involvedObject"]["name"] == site.plan().name
     ]
-    assert event["message"] == site.plan().reason
+    assert event["message"] == confined_to(event["metadata"]["namespace"], site.plan().reason)
     assert (event["type"], event["involvedObject"]["kind"]) == ("Warning", "PlacementPlan")
     assert (event["involvedObject"]["uid"], event["count"]) == (site.plan().uid, 1)

@@ -99,7 +99,7 @@ def test_budget_that_closes_meanwhile_aborts() -> None:
     def close() -> None:
         site.server.put(raw_pdb("pod3", app="pod3", spec={"minAvailable": 1}))
 
-    assert "pdb: PDB default/pod3 allows 0" in drifted(site, close)
+    assert "pdb: default/pod3-0: PDB default/pod3 allows 0" in drifted(site, close)
 
 
 def test_policy_that_changes_meanwhile_aborts() -> None:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from policies.values.other_namespaces import confined_to
 from policies.values.plans import PlanPhase
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.controllers.workloads import ReplicaSets
@@ -20,7 +21,8 @@ def assert_ended(site, phase):
     assert plan.phase is phase
     assert plan.reason
     about_the_plan = [event for event in site.server.all("events") if event["involvedObject"]["name"] == plan.name]
-    assert [event["message"] for event in about_the_plan if event["reason"] == f"Plan{phase}"] == [plan.reason]
+    (event,) = (event for event in about_the_plan if event["reason"] == f"Plan{phase}")
+    assert event["message"] == confined_to(event["metadata"]["namespace"], plan.reason)
     released(site)
 
     site.node("roomy", cpu=4000)

@@ -48,7 +48,7 @@ def test_an_overtaken_plan_is_repaired_and_completed(blocking):
     assert process.count("plan_repairs_total") == 1
     of_pod, of_plan = sorted(site.events("PlanRepaired"))
     assert of_pod.startswith("default/pod3-0 moves from n2 to n3")
-    assert of_plan.startswith("revision 2 replaces the previous one, which is no longer valid: plan-room: n1")
+    assert of_plan.startswith("revision 2 replaces the previous one, which is no longer valid: plan-room: ")
     released(site)
 
 
