@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 
 from descheduler.process.config import DeschedulerConfig
+from policies.values.other_namespaces import WITHHELD
 from policies.values.surges import SURGE
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import budget, deployment, node
@@ -183,7 +184,8 @@ def test_nothing_starts_if_a_pod_out_of_scope_would_take_the_room():
         shop.server.put(deployment("rival", namespace="other", replicas=1, cores=5))
         shop.start(scope=SHIPPED["scope"] | {"namespaces": {"include": ["shop"]}})
 
-        assert shop.until(lambda: "would take the room on n1 first" in shop.why_none(), 90), shop.why_none()
+        assert shop.until(lambda: WITHHELD in shop.why_none(), 90), shop.why_none()
+        assert "would take the room on n1 first" in str(shop.server.all("deschedulerreports"))
         assert not shop.plans()
 
 
