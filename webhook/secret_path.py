@@ -57,7 +57,7 @@ class SecretPath:
 
     def _settle(self, raw: Mapping[str, Any]) -> str:
         """Return the secret path that the configuration has after this poll, or ""."""
-        hooks = raw.get("webhooks") or ()
+        hooks = raw.get("webhooks") or []
         if len(hooks) != 1:
             raise ValueError(f"expected one webhook in {self._route.configuration}, got {len(hooks)}")
         client = hooks[0]["clientConfig"]
