@@ -29,7 +29,7 @@ STILL_OBSERVING: Final = (
 class _Reach:
     """Where the fence admits only undoing: everywhere while `observing`, and else in the `protected` namespaces.
 
-    It admits moves only in `enforced`, and a drain's surges also in `drained`. These are lists like the policy's.
+    It admits moves only in `enforced`, and a drain's surges and evictions also in `drained`.
     """
 
     observing: bool
@@ -161,7 +161,9 @@ def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterato
             f"the policy moves pods in {', '.join(refused)}, but the admission policy {REACH} refuses that",
             FOLLOW_POLICY,
         )
-    if unfenced := sorted(filter(reach.admits_moves, wanted) if reach.has_lists else wanted - reach.protected):
+    unnamed = wanted - {*policy.drains.enforce}
+    admitted = {*filter(reach.admits_moves, wanted), *filter(reach.admits_drains, unnamed)}
+    if unfenced := sorted(admitted if reach.has_lists else wanted - reach.protected):
         yield note(
             f"the policy protects {', '.join(unfenced)}, but the admission policy {REACH} does not", FOLLOW_POLICY
         )

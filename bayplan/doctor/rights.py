@@ -27,6 +27,7 @@ from bayplan.doctor.installation import (
     InstalledContainer,
     title_of,
 )
+from bayplan.policy.powers import eviction_namespaces
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
@@ -74,8 +75,8 @@ def _resource(path: str) -> str:
     return resource if root == "api" else f"{resource}.{group}"
 
 
-def eviction_namespaces(policy: Policy) -> tuple[str, ...]:
-    """Return where the descheduler needs the right to evict. "" stands for the whole cluster."""
+def moved_namespaces(policy: Policy) -> tuple[str, ...]:
+    """Return the namespaces of `enforce`, as far as they are in scope. "" stands for the whole cluster."""
     included = policy.scope.namespaces.include
     if EVERYWHERE not in policy.enforce:
         return policy.enforce
@@ -83,7 +84,7 @@ def eviction_namespaces(policy: Policy) -> tuple[str, ...]:
 
 
 def surge_namespaces(policy: Policy) -> tuple[str, ...]:
-    """Return where it needs the rights to surge: in the scope, and in the namespaces that are named for drains."""
+    """Return where the rights to surge are needed: in the scope, and in the namespaces that are named for drains."""
     included = policy.scope.namespaces.include
     named = (
         namespace

@@ -6,7 +6,7 @@ from typing import Final
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader
-from bayplan.doctor.rights import NeededRight, eviction_namespaces, is_allowed
+from bayplan.doctor.rights import NeededRight, is_allowed, moved_namespaces
 from bayplan.doctor.scheduler import KubeSchedulerConfiguration, ProfileEntry, configurations
 from bayplan.helm import write_value
 from policies.placement.sampling import SAMPLE_SIZE, default_sample_size
@@ -98,7 +98,7 @@ def _rights_to_nominate(installation: InstallationReader) -> list[NeededRight]:
     """Return the right for each namespace in which pods move. One that does not exist can have no Role."""
     policy = installation.policy
     absent = installation.absent_namespaces(policy)
-    return [NeededRight("patch", "pods/status", name) for name in eviction_namespaces(policy) if name not in absent]
+    return [NeededRight("patch", "pods/status", name) for name in moved_namespaces(policy) if name not in absent]
 
 
 def _namespaces_without_right(installation: InstallationReader) -> list[str]:

@@ -92,11 +92,24 @@ def describe_lists(lists: Mapping[str, Any]) -> str:
     return where if EVERYWHERE in lists["enforce"] else f"{where}; all else in scope is observed"
 
 
+def eviction_namespaces(policy: Policy) -> tuple[str, ...]:
+    """Return where the descheduler needs the right to evict, for moves or drains. "" stands for the whole cluster."""
+    listed = [name for names in lists_of(policy).values() for name in names]
+    named = [name for name in listed if name != EVERYWHERE]
+    if EVERYWHERE in listed:
+        if not (included := policy.scope.namespaces.include):
+            return ("",)
+        named += (name for name in included if policy.acts_in(name) or policy.holds_drains_in(name))
+    return tuple(dict.fromkeys(named))
+
+
 def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
     """Return where a right is needed, or nothing for everywhere. Those that also undo are needed in the whole scope."""
+    if right is _EVICT:
+        return [*filter(None, eviction_namespaces(policy))]
     included = policy.scope.namespaces.include
     listed = policy.enforce
-    if right in {_EVICT, _NOMINATE} and listed and EVERYWHERE not in listed:
+    if right is _NOMINATE and listed and EVERYWHERE not in listed:
         return listed
     drained = (namespace for namespace in policy.drains.enforce if namespace != EVERYWHERE)
     return [*dict.fromkeys((*included, *drained))] if included and right is _DETACH else included
@@ -182,7 +195,7 @@ def _power(name: str, mode: str, by: Iterable[str], detail: str) -> dict[str, An
 
 def _needed(policy: Policy) -> list[Right]:
     needs = {
-        _EVICT: policy.moves_pods,
+        _EVICT: bool(eviction_namespaces(policy)),
         _DETACH: policy.eviction.surge.enabled or policy.drains.enabled,  # also while observing, to give pods back
         _UNSTRAND: policy.enrols,
         _NOMINATE: policy.plan.nominate and policy.moves_pods,
@@ -251,7 +264,6 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
     needed = powers["rightsNeeded"]
     fenced = powers.get("onlyUndoing")
     observes = all(right["right"] != _EVICT.words for right in needed)
-    observes &= all(power["mode"] != "enforce" for power in powers["powers"])  # drains need no right to evict
     if not (needed if granted is None else granted) or not (fenced or observes):
         return []
     return [f"  {'restricted':<19}  {_FENCED[fenced]}"]

@@ -6,8 +6,8 @@ from typing import Any
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import DESCHEDULER, STEERING, InstallationReader
 from bayplan.doctor.reach import compare_lists, read_reach
-from bayplan.doctor.rights import NeededRight, eviction_namespaces, is_allowed, surge_namespaces
-from bayplan.policy.powers import RIGHTS, Right
+from bayplan.doctor.rights import NeededRight, is_allowed, surge_namespaces
+from bayplan.policy.powers import RIGHTS, Right, eviction_namespaces
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces
 from sources.kube.api import ApiError

@@ -125,8 +125,8 @@ drains:
   # Installs the webhook that delays the evictions of a node drain until the new pods are Ready. Unset, it follows the
   # policy's `drains.enabled`, which `recommended-v2` turns on. Its deadlines are under `policy.drains`.
   enabled: null
-  # Further namespaces in which Bayplan helps with drains only. `["*", kube-system]` covers all that are not protected,
-  # and CoreDNS.
+  # Further namespaces in which Bayplan helps with drains only. It gets the permission to evict there.
+  # `["*", kube-system]` covers all that are not protected, and CoreDNS.
   enforce: null
   # Lets cert-manager issue the webhook's certificate. Otherwise the webhook makes and renews its own.
   certManager: false

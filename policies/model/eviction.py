@@ -385,7 +385,7 @@ class Eviction(Section):
     )
     protected_namespaces: tuple[Namespace, ...] = Field(
         default=("kube-system", "bayplan-system", "monitoring"),  # what Bayplan itself depends on
-        description="Bayplan never evicts pods in these namespaces, whatever `scope` says.",
+        description="Bayplan moves no pods in these namespaces, whatever `scope` says, but see `drains.enforce`.",
     )
     # A running descheduler stops at its next cycle or after 30 s, whichever is later.
     retry_for: Seconds = Field(

@@ -3,7 +3,7 @@
 import time
 from subprocess import CalledProcessError
 
-from controlplane.objects import PodShape
+from controlplane.objects import PodShape, starts_after
 from controlplane.observer import controller, is_active_pod
 from controlplane.waiting import wait_until
 from tests.e2e.scenes import is_ready, summary
@@ -16,9 +16,10 @@ class DrainCase:
         self.scene, self._observer, self._spare = scene, observer, None
         (self.source,) = scene.nodes(1)
 
-    def add(self, app, replicas=1, **pdb):
-        """Start a server whose pods take 2 s to start, with a PDB if its fields are given."""
-        self.scene.server(app, replicas, PodShape(annotations={"controlplane.test/starts-after": "2s"}))
+    def add(self, app, replicas=1, *, starts_in=2, probed=True, **pdb):
+        """Start a server, with a PDB if its fields are given. Without a probe, drains wait for `eviction.readyFor`."""
+        self.scene.expose(app)
+        self.scene.deployment(app, replicas, PodShape(probed=probed, annotations=starts_after(starts_in)))
         if pdb:
             head = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": app}}
             self.scene.create(head | {"spec": {"selector": {"matchLabels": {"app": app}}, **pdb}})
@@ -42,6 +43,11 @@ class DrainCase:
                 raise AssertionError(error.stderr) from error
             return None
         return time.monotonic() - began
+
+    def cancel_drain(self):
+        """Stop a drain at its first refusal, and open the node again."""
+        assert self.drain(timeout=1) is None
+        self.scene.plane.kubectl("uncordon", self.source)
 
     def pods(self):
         """Return the pods that are not terminating, by name."""

@@ -227,6 +227,40 @@ def test_wider_permission_of_a_feature_must_be_accepted(release, settings, accep
     assert ("ClusterRole", None, role) in release.plan(accepting, "--reuse-values").keys() - old.keys()
 
 
+@pytest.mark.parametrize(
+    ("lists", "places"),
+    [
+        ("enforce={shop},policy.drains.enforce={shop,default}", "default"),
+        ("enforce={},drains.enforce={*}", "every namespace in scope that is not protected"),
+        ("enforce={*},drains.enforce={*,shop,kube-system}", "kube-system"),
+    ],
+)
+def test_right_to_evict_for_drains_must_be_accepted_once(release, lists, places):
+    sets = f"preset=recommended-v2,layout=webhook,{lists}"
+    release.install(sets)
+
+    with pytest.raises(RuntimeError, match=f"right to evict pods in {places}\\. .* `policy.drains.enabled: true`"):
+        release.plan("", "--reuse-values")
+    accepted = release.upgrade("policy.drains.enabled=true", "--reuse-values")
+    assert granted([*release.plan(sets).values()]) == granted([*accepted.values()])
+
+
+@pytest.mark.parametrize(
+    "lists",
+    [
+        "enforce={shop},drains.enforce={shop}",
+        "enforce={*},drains.enforce={*,shop}",
+        "enforce={shop},drains.enforce={*},drains.enabled=false",
+    ],
+)
+def test_list_of_drains_that_adds_no_right_needs_no_step(release, lists):
+    old = release.install(f"preset=recommended-v2,layout=webhook,{lists}")
+
+    rights = granted([*release.plan("", "--reuse-values").values()])
+
+    assert rights["bayplan-descheduler"] == upgraded_rights(old)["bayplan-descheduler"]
+
+
 def test_cron_job_does_not_become_a_deployment_unasked(release):
     old = release.install("layout=descheduler", policyText=json.dumps(WHOLE))
 

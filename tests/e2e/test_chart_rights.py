@@ -2,12 +2,14 @@
 
 import pytest
 
-from tests.e2e.charts import render
+from bayplan.policy.powers import eviction_namespaces
+from tests.e2e.charts import installed_policy, render
 from tests.rights_page import HOOKS, documented, granted
 
 ON = {"enabled": True}
 NOMINATE = {"preset": "recommended-v2", "layout": "control-plane-host", "extender": {"nominate": True}}
 IN_SCOPE = {"scope": {"namespaces": {"include": ["shop", "blog"]}}}
+PROTECTING_BLOG = {"protectedNamespaces": {"add": ["blog"]}}
 EVERYTHING = (
     NOMINATE | {"enforce": ["*"]},
     {"layout": "base", "kubelets": "verified", "enforce": ["*"], "policy": {"plan": {"nominate": True}}},
@@ -42,3 +44,33 @@ def test_extender_may_nominate_only_by_its_value_and_where_pods_move(values, pla
     rights = granted([*render(**NOMINATE | values).values()])["bayplan-extender"]
 
     assert {where for resource, _, where in rights if resource == "pods/status"} == places
+
+
+@pytest.mark.parametrize(
+    ("values", "places"),
+    [
+        ({"drains": {"enforce": ["shop", "kube-system"]}}, {"shop", "kube-system"}),
+        ({"drains": {"enforce": ["shop", "blog"]}, "enforce": ["shop"]}, {"shop", "blog"}),
+        ({"drains": {"enforce": ["*"]}, "enforce": ["shop"]}, {"cluster"}),
+        ({"drains": {"enforce": ["*"]}, "policy": IN_SCOPE}, {"shop", "blog"}),
+        ({"drains": {"enforce": ["*", "kube-system"]}, "policy": IN_SCOPE}, {"shop", "blog", "kube-system"}),
+        ({"drains": {"enforce": ["*"]}, "policy": IN_SCOPE | {"eviction": PROTECTING_BLOG}}, {"shop"}),
+        ({"drains": {"enforce": ["*"], "enabled": False}, "enforce": ["shop"]}, {"shop"}),
+        ({"drains": {"enforce": ["*"]}, "policy": {"drains": {"enabled": False}}}, set()),
+    ],
+    ids=lambda value: str(sorted(value) if isinstance(value, set) else value),
+)
+def test_descheduler_may_evict_where_either_list_says_and_doctor_asks_for_that(values, places):
+    objects = render(**values)
+
+    assert evicts_in(objects) == places
+    assert {name or "cluster" for name in eviction_namespaces(installed_policy(objects).policy)} == places
+
+
+def test_drains_give_no_right_to_evict_without_their_webhook():
+    assert evicts_in(render(drains={"enforce": ["*"], "enabled": False}, policy={"drains": ON})) == set()
+
+
+def evicts_in(objects):
+    rights = granted([*objects.values()])["bayplan-descheduler"]
+    return {where for resource, _, where in rights if resource == "pods/eviction"}

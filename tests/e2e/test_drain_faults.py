@@ -70,8 +70,8 @@ FAULTS = {
 
 @pytest.mark.parametrize("fault", FAULTS if EVERY else ["cut off"])
 def test_a_drain_goes_on_when_the_webhook_fails_during_a_hold(plane, case, leader, fault):
-    before = case.add("plain").add("guarded", minAvailable=1).add_spare().wait_at_rest(2)
     # Only the fault can end these holds in time.
+    before = case.add("plain", probed=False).add("guarded", probed=False, minAvailable=1).add_spare().wait_at_rest(2)
     policy = drain_policy(ready_for="4m")
     options = ["--certificate-lifetime=60"] * (fault == "expired")
 
@@ -85,21 +85,23 @@ def test_a_drain_goes_on_when_the_webhook_fails_during_a_hold(plane, case, leade
     assert "guarded" not in case.gaps()
 
 
-# A hold takes up to six writes, and three more to undo.
-DEATHS = [(write, cancelled) for cancelled in (False, True) for write in range(1, 10 if cancelled else 7)]
+# A hold takes up to seven writes with its eviction, or nine with its rollback.
+DEATHS = [(write, cancelled) for cancelled in (False, True) for write in range(1, 10 if cancelled else 8)]
 
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("write", "cancelled"), DEATHS if EVERY else [(2, False)])
 def test_a_successor_ends_the_hold_of_a_killed_leader(plane, case, leader, write, cancelled):
-    before, policy = case.add("guarded", minAvailable=1).add_spare().wait_at_rest(1), drain_policy()
+    # Without a probe, the move cannot be finished before the node is open again.
+    before = case.add("guarded", probed=not cancelled, minAvailable=1).add_spare().wait_at_rest(1)
+    policy = drain_policy(ready_for="4m")
 
     def has_ended():
         return any(one["status"]["phase"] in {"Done", "Cancelled"} for one in plane.admin.items(HOLDS))
 
     with serving(plane, policy), ThreadPoolExecutor() as pool:
         with leader(policy, f"stop-after:write-{write}") as process:
-            drain = pool.submit(case.drain, timeout=1 if cancelled else DEADLINE)
+            drain = pool.submit(case.cancel_drain) if cancelled else pool.submit(case.drain, timeout=DEADLINE)
             wait_until(lambda: stopped(process.program.pid) or has_ended(), "the write", timeout=90, interval=0.3)
         with leader(policy):
             assert (drain.result() is None) == cancelled

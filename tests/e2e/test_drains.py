@@ -15,15 +15,17 @@ from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import drain_policy, draining
 from tests.e2e.scenes import is_ready
 from tests.e2e.services import Services
+from tests.manifests import NAMESPACE
 
 pytestmark = pytest.mark.together
 SILENCE = 45  # seconds without a retry, after which kubectl is taken to have stopped
+LEADER = f"system:serviceaccount:{NAMESPACE}:bayplan-descheduler"
+POLICY = drain_policy(ready_for="4m")  # longer than any drain here may take; only a pod without a probe waits for it
 ADD_ONS = """
 preset: recommended-v2
 signals: {source: none}
 plan: {trigger: off}
 scope: {enrolment: false}
-eviction: {readyFor: 1s}
 enforce: []
 drains: {enforce: [kube-system]}
 """
@@ -31,7 +33,7 @@ drains: {enforce: [kube-system]}
 
 @pytest.fixture(scope="module")
 def running(module_plane):
-    with draining(module_plane, replicas=2) as made:
+    with draining(module_plane, POLICY, replicas=2) as made:
         yield made
 
 
@@ -44,7 +46,7 @@ def statuses(running, case):
     return [one["status"] for one in running.holds() if one["spec"]["node"] == case.source]
 
 
-def test_a_node_is_drained_without_a_gap_and_only_by_the_caller(running, case):
+def test_a_node_is_drained_without_a_gap(running, case):
     case.add("plain").add("guarded", minAvailable=1).add("several", 3, maxUnavailable=1)
     before = case.wait_at_rest(5)
 
@@ -52,7 +54,7 @@ def test_a_node_is_drained_without_a_gap_and_only_by_the_caller(running, case):
 
     assert not case.wait_at_rest(5) & before
     assert not case.gaps()
-    assert {(one.user, one.name) for one in case.scene.evictions() if one.granted} == {("admin", one) for one in before}
+    assert {one.name for one in case.scene.evictions() if one.granted} == before
     wait_until(lambda: [one["phase"] for one in statuses(running, case)] == ["Done"] * 5, "the holds to end")
     assert {(one["drainer"], one["gapSeconds"], one.get("cause")) for one in statuses(running, case)} == {
         ("kubectl", 0, None)
@@ -74,7 +76,7 @@ def test_a_single_worker_gets_no_second_copy_while_a_server_is_replaced_first(ca
     assert case.drain()
 
     assert not case.wait_at_rest(2) & before
-    assert {one.name.partition("-")[0] for one in case.scene.evictions() if not one.granted} == {"web"}
+    assert {one.name.partition("-")[0] for one in case.scene.evictions() if one.code == 429} == {"web"}
     assert case.gaps() == {"invoices"}
 
 
@@ -109,12 +111,9 @@ def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case
     (case.source,) = scene.nodes(1, NodeShape(extended=card))
     asks = {"containers": [{"name": "db", "image": "db", "resources": {"limits": card}}]}
     scene.deployment("db", 1, PodShape(annotations={"bayplan.dev/surge": "false"}, spec=asks))
-    scene.server("web", 1)
-    running.use(drain_policy(ready_for="60s"))  # longer than the drain may take
-    try:
-        assert case.drain(timeout=30)
-    finally:
-        running.use(drain_policy())
+    case.add("web", probed=False)
+
+    assert case.drain(timeout=30)
 
     def events():
         return str(scene.plane.kubectl("-n", scene.namespace, "describe", "deployment", "web"))
@@ -145,10 +144,35 @@ def back_date_requests(running, case, *, seconds):
             case.scene.api.patch(f"{HOLDS}/{hold['metadata']['name']}", {"spec": earlier})
 
 
-def test_a_cancelled_drain_leaves_the_same_pods(running, case):
-    before = case.add("plain").add("several", 3, minAvailable=3).wait_at_rest(4)
+def test_a_timeout_shorter_than_the_start_fails_kubectl_but_the_move_completes(running, case):
+    before = case.add("plain", starts_in=8).wait_at_rest(1)
 
     assert case.drain(timeout=1) is None
+
+    wait_until(lambda: [one["phase"] for one in statuses(running, case)] == ["Done"], "the hold to end")
+    assert not case.wait_at_rest(1) & before
+    assert not case.gaps()
+    assert [one.user for one in case.scene.evictions() if one.granted] == [LEADER]
+
+
+def test_an_eviction_without_delete_options_passes_at_once(running, case):
+    """Ansible's `k8s_drain` sends this, and fails at a refusal."""
+    scene = case.scene
+    (name,) = case.add("plain").add_spare().wait_at_rest(1)
+    scene.plane.kubectl("cordon", case.source)
+    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}
+
+    scene.api.call("POST", f"/api/v1/namespaces/{scene.namespace}/pods/{name}/eviction", eviction)
+
+    assert running.webhook.metric("bayplan_webhook_evictions_total", answer="passed", reason="no-retries") == 1
+    assert name not in case.wait_at_rest(1)
+    assert statuses(running, case) == []
+
+
+def test_a_stopped_drain_is_rolled_back_once_its_node_is_uncordoned(running, case):
+    before = case.add("plain", probed=False).add("several", 3, probed=False, minAvailable=3).wait_at_rest(4)
+
+    case.cancel_drain()
 
     wait_until(lambda: len(case.detached()) == 4, "the surges")
     # Among Ready pods, it is hardest to make the ReplicaSets delete the right ones.
@@ -170,7 +194,7 @@ def system(running, scene):
     running.webhook.wait_answering(system.namespace)
     yield system
     plane.kubectl("-n", system.namespace, "delete", "deployment,service", "coredns", "--ignore-not-found")
-    running.use(drain_policy())
+    running.use(POLICY)
 
 
 def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(system):
@@ -185,7 +209,7 @@ def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(system):
 
         assert not case.wait_at_rest(2) & before
         assert not case.gaps()
-    assert {one.user for one in system.evictions() if one.granted} == {"admin"}
+    assert {one.name for one in system.evictions() if one.granted} == before
 
 
 @pytest.mark.usefixtures("running")

@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -14,7 +13,6 @@ from controlplane.waiting import wait_until
 from policies.values.drains import PROBE_POD
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.holds import holds_path
-from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.ways import write_values
@@ -43,6 +41,12 @@ def cluster(binaries):
     with hosted_cluster(binaries) as started, started.shop():
         # Killed processes give nothing back, so the removal must.
         started.kubelets.grace_seconds = 0
+        for words in (
+            "serviceaccount kured",
+            "role kured --verb=create --resource=pods/eviction",
+            f"rolebinding kured --role=kured --serviceaccount={SHOP}:kured",
+        ):
+            started.plane.kubectl("-n", SHOP, "create", *words.split())
         yield started
 
 
@@ -100,6 +104,23 @@ def test_helm_turns_drains_off_during_a_hold(installation, surges):
             installation.wait(lambda: not installation.api.items(PODS, labelSelector=DEPLOYMENT.mark), "the rollback")
 
     installation.checkout.run(UNINSTALL)
+
+
+def test_the_move_of_a_timed_out_drain_completes_in_a_namespace_that_is_listed_only_for_drains(installation):
+    api, cluster, checkout = installation.api, installation.cluster, installation.checkout
+    (node,) = cluster.nodes_of(SHOP, "encoder")
+    checkout.run(f"{INSTALL} --set 'drains.enforce={{{SHOP}}},drains.replicas=1,descheduler.replicas=1'")
+    installation.wait_ready()
+    wait_for_probe(installation, "evictions are held")
+
+    with replacing_without_gap(api, "encoder"):
+        with no_pod_starts(cluster):
+            code, printed = checkout.attempt(f"kubectl drain {node} --pod-selector=app=encoder --timeout=1s")
+        assert (code, "a replacement starts first" in printed) == (1, True)
+        installation.wait(lambda: api.items(holds_path(NAMESPACE))[0]["status"]["phase"] == "Done", "the move to end")
+
+    cluster.plane.kubectl("uncordon", node)
+    checkout.run(UNINSTALL)
 
 
 def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
@@ -249,25 +270,21 @@ def check_fence(plane):
 
 
 def check_drain(installation):
-    """Drain the node of a single replica. Replacements are made older than `eviction.readyFor` once they are seen."""
-    api, aged, single = installation.api, set(), {"labelSelector": "app=thumbnails"}
-    before = api.get(PODS, **single)
     # Bayplan's own pods may be there too, and are killed here; they would take their metrics with them.
     line = command(DRAIN, "kubectl drain node-3").replace("node-3", MEMORY_HOT) + " --pod-selector=app --timeout=2m"
 
-    def is_drained():
-        names = {one["status"].get("replacement", {}).get("name") for one in api.items(holds_path(NAMESPACE))}
-        for pod in api.items(PODS):
-            if pod["metadata"]["name"] in names - aged and is_ready(pod):
-                back_date(installation.cluster.plane, "Pod", pod, by=60)
-                aged.add(pod["metadata"]["name"])
-        return drain.done()
+    with replacing_without_gap(installation.api, "thumbnails"):
+        assert "a replacement starts first" in installation.checkout.run(line)
 
-    with ThreadPoolExecutor(1) as pool:
-        drain = pool.submit(installation.checkout.run, line)
-        installation.wait(is_drained, "the drain")
 
-    assert "a replacement starts first" in drain.result()
+@contextlib.contextmanager
+def replacing_without_gap(api, app):
+    """Check that the block replaces a single replica, and that one of the two pods serves at all times."""
+    single = {"labelSelector": f"app={app}"}
+    before = api.get(PODS, **single)
+
+    yield
+
     (old,) = before["items"]
     serving = {old["metadata"]["name"]: True}
     for event in api.watch(PODS, seconds=1, resourceVersion=before["metadata"]["resourceVersion"], **single):
@@ -277,15 +294,25 @@ def check_drain(installation):
 
 
 @contextlib.contextmanager
+def no_pod_starts(cluster):
+    cluster.kubelets.slow_starts = True
+    try:
+        yield
+    finally:
+        cluster.kubelets.slow_starts = False
+
+
+@contextlib.contextmanager
 def removing_during_hold(installation):
     """Start a hold. The block must delete the configuration before the rest, and leave the pod as it was."""
     api, cluster = installation.api, installation.cluster
     ((old, node),) = ((pod["metadata"], pod["spec"]["nodeName"]) for pod in cluster.pods(SHOP, "encoder"))
     wait_for_probe(installation, "evictions are held")
-    # As an unknown drainer, whose hold outlasts 90 s without a retry.
-    cluster.plane.kubectl("patch", "node", node, "--field-manager=drainer", '--patch={"spec":{"unschedulable":true}}')
-    assert "a replacement starts first" in evict(api, old["name"])
-    cluster.plane.kubectl("uncordon", node)
+    # As kured, whose hold outlasts 90 s without a retry. On an open node, Bayplan does not finish the move.
+    with no_pod_starts(cluster), cluster.plane.connect(cluster.plane.service_account_token(SHOP, "kured")) as kured:
+        cluster.plane.kubectl("cordon", node)
+        assert "a replacement starts first" in evict(kured, old["name"])
+        cluster.plane.kubectl("uncordon", node)
     installation.wait(lambda: sum(map(is_ready, cluster.pods(SHOP, "encoder"))) == 2, "the replacement")
     others = (f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments", "/apis/rbac.authorization.k8s.io/v1/clusterroles")
     versions = {path: api.get(path)["metadata"]["resourceVersion"] for path in (CONFIGURATIONS, *others)}

@@ -108,16 +108,13 @@ def test_the_descheduler_keeps_to_its_limit(binaries, bayplan, cordoned_by):
 
 @both_ways
 @pytest.mark.parametrize("cordoned_by", [None, "kubectl", "other-tool"])
-def test_ansible_fails_only_once_and_only_after_anothers_cordon(binaries, bayplan, cordoned_by):
+def test_ansible_is_never_refused(binaries, bayplan, cordoned_by):
     with trial(binaries, bayplan=bayplan) as run:
-        node, failures = filled_node(run, cordoned_by=cordoned_by), []
+        node = filled_node(run, cordoned_by=cordoned_by)
 
-        while len(failures) <= PODS and (failure := ansible.drain(run.scene.plane, node)):
-            failures.append(failure)
-            time.sleep(5)  # the default `delay` of a task with `retries`
+        assert ansible.drain(run.scene.plane, node) is None
 
-        assert len(failures) == (1 if bayplan and cordoned_by else 0), failures
-        assert all("exemptCallers" in failure for failure in failures)
         wait_until(lambda: not run.pods(node), "the node to be empty")
         run.wait_whole()
-        run.report(failed_runs=len(failures))
+        run.report(refusals=refusals(run))
+        assert not refusals(run)

@@ -19,7 +19,7 @@ def _running(module_plane):
 @pytest.fixture
 def case(scene, pod_observer):
     made = DrainCase(scene, pod_observer)
-    made.add("plain").wait_at_rest(1)
+    made.add("plain", probed=False).wait_at_rest(1)
     made.add_spare()
     return made
 

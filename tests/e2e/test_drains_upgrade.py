@@ -12,7 +12,7 @@ from tests.e2e.drain_trials import app_of, trial
 pytestmark = [pytest.mark.node_upgrade, pytest.mark.timeout(3000)]
 
 NODES = 20
-READY_FOR, RETRY = 30, 5
+RETRY = 5
 CANNOT_SURGE = ("stateful", "recreate")
 
 
@@ -60,7 +60,7 @@ def test_an_upgrade_has_no_gap_and_no_drain_hangs(binaries):
 
     with trial(binaries, bayplan=True) as run:
         held = list(upgrade(run, timeout=110))
-        beyond = [round(seconds - usual - slowest - READY_FOR, 1) for seconds, slowest in held]
+        beyond = [round(seconds - usual - slowest, 1) for seconds, slowest in held]
         run.report(hung=NODES - len(held), seconds=[round(seconds) for seconds, _ in held], beyond=beyond)
 
         assert set(run.gaps()) == {app for app in run.wanted if app.startswith(CANNOT_SURGE)}

@@ -48,6 +48,7 @@ PATCHES = {
     "unsteer": ("gated/status", WITHDRAW),
 }
 EVERYTHING, UNDOING = {*PATCHES, "evict"}, {"give back", "lift", "unsteer"}
+SERVING_DRAINS = UNDOING | {"detach", "cheapen", "evict"}
 ALL_RIGHTS = (
     "--set=layout=webhook,steering.gates=true,consolidation.enabled=true",
     "--set=policy.plan.nominate=true,policy.plan.keeper=true,policy.signals.prometheus.url=http://thanos.metrics:9090",
@@ -61,7 +62,7 @@ def cluster(binaries):
         plane.admin.create("/api/v1/nodes", {"metadata": {"name": "spare"}})
         for namespace in ("shop", "metrics", NAMESPACE):
             plane.kubectl("create", "namespace", namespace)
-        for namespace in ("shop", "metrics", NAMESPACE, "kube-system"):
+        for namespace in ("shop", "metrics", NAMESPACE, "kube-system", "default"):
             path = f"/api/v1/namespaces/{namespace}"
             wait_until(lambda path=path: plane.admin.find(f"{path}/serviceaccounts/default"), "the account")
             common = {"containers": [{"name": "app", "image": "app"}], "tolerations": [{"operator": "Exists"}]}
@@ -146,7 +147,8 @@ def test_chart_follows_the_lists_and_lets_a_move_end_where_they_ended(cluster, i
     with acting_as(cluster, "descheduler") as api, acting_as(cluster, "steering") as steering:
         expect(api, "shop", EVERYTHING)
         expect(steering, "shop", {"lift", "steer", "unsteer"})
-        expect(api, "kube-system", UNDOING | {"detach", "cheapen"})
+        expect(api, "kube-system", SERVING_DRAINS)
+        expect(api, "metrics", UNDOING)
         assert keeper_refusal(api) == ""
         cluster.admin.create(records, record | {"spec": spec | {"mode": "enforce"}})
 
@@ -160,6 +162,21 @@ def test_chart_follows_the_lists_and_lets_a_move_end_where_they_ended(cluster, i
         expect(api, "shop", ending)
         assert "installed to observe" in keeper_refusal(api)
         cluster.admin.delete(f"{records}/a")
+
+
+def test_star_for_drains_spares_protected_namespaces_unless_they_are_named(cluster, install):
+    install(*ALL_RIGHTS, "--set=drains.enforce={*,kube-system}")
+    with acting_as(cluster, "descheduler") as api:
+        for namespace in ("shop", "kube-system"):
+            expect(api, namespace, SERVING_DRAINS)
+        for namespace in ("metrics", NAMESPACE):
+            expect(api, namespace, UNDOING)
+
+        install(*ALL_RIGHTS, "--set=drains.enforce={*}")  # RBAC still allows the eviction
+        expect(api, "kube-system", UNDOING | {"cheapen", "withdraw"})
+
+        install(*ALL_RIGHTS, "--set=drains.enforce={*},policy.scope.namespaces.exclude={shop}")
+        expect(api, "shop", UNDOING)
 
 
 @pytest.mark.parametrize(("listed", "placed"), [([], set()), (["shop"], {"shop"}), (["*"], {"shop", "blog"})])
@@ -199,30 +216,37 @@ def check_only_nominations(api):
         assert "only nominatedNodeName" in refusal(api, f"{pods}/waiting/status", NOMINATE | more)
 
 
-def test_return_to_observing_in_mid_surge_costs_only_the_replacement(cluster, install):
-    admin, pods = cluster.admin, "/api/v1/namespaces/default/pods"
-    values = "--set=layout=descheduler,drains.enabled=false"
-    install(values, ENFORCE)
-    web = admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 1))
+@pytest.mark.parametrize(
+    ("app", "namespace", "listed", "kept"),
+    [
+        ("moved", "default", "enforce={*}", "drains.enabled=false"),
+        ("drained", "default", "drains.enforce={default}", "drains.enforce={}"),
+        ("add-on", "kube-system", "drains.enforce={*,kube-system}", "drains.enforce={*}"),
+    ],
+)
+def test_leaving_a_list_in_mid_surge_costs_only_the_replacement(cluster, install, app, namespace, listed, kept):
+    admin, pods = cluster.admin, f"/api/v1/namespaces/{namespace}/pods"
+    install(f"--set=layout=descheduler,{listed}")
+    web = admin.create(f"/apis/apps/v1/namespaces/{namespace}/deployments", objects.deployment(app, 1))
 
     def ready():
-        found = admin.items(pods, labelSelector="app=web")
+        found = admin.items(pods, labelSelector=f"app={app}")
         return [pod["metadata"] for pod in found if is_active_pod(pod) and is_ready(pod)]
 
     (old,) = wait_until(ready, "the pod")
     path, owners = f"{pods}/{old['name']}", [old["ownerReferences"][0] | {"controller": False}]
     # The ReplicaSet would rather delete this pod than its replacement.
     admin.patch(path, {"metadata": {"annotations": {DELETION_COST: "-1"}}})
-    owners.append(OWNER | {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web", "uid": web["metadata"]["uid"]})
+    owners.append(OWNER | {"apiVersion": "apps/v1", "kind": "Deployment", "name": app, "uid": web["metadata"]["uid"]})
     labels = {TEMPLATE_HASH: None, DEPLOYMENT.mark: old["labels"][TEMPLATE_HASH]}
     with acting_as(cluster, "descheduler") as api:
         undoing = {"give back", "lift", "cheapen"}
-        expect(api, "shop", undoing | {"detach", "evict"})
+        expect(api, namespace, undoing | {"detach", "evict"})
         time.sleep(1)  # without a record, the replacement is known by its age
         api.patch(path, {"metadata": {"labels": labels, "ownerReferences": owners}})
         wait_until(lambda: len(ready()) == 2, "the replacement")
-        install(values)
-        expect(api, "shop", undoing)
+        install(f"--set=layout=descheduler,{kept}")
+        expect(api, namespace, undoing)
 
     config = cluster.kubeconfig("descheduler", cluster.service_account_token(NAMESPACE, "bayplan-descheduler"))
     with cluster_connection(config) as own:

@@ -153,7 +153,7 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
         assert [reader.pods_in(one) for one in (INTERNAL, SYSTEM)] == [at_first[INTERNAL], at_first[SYSTEM]]
     with subtests.test("doctor is clean while it acts"):
         reader.check_doctor()
-    with subtests.test("CoreDNS is drained without a gap, and without the right to evict it"):
+    with subtests.test("CoreDNS is drained without a gap once its namespace is named"):
         reader.drain_add_on()
     with subtests.test("no workload was ever without a Ready pod"):
         assert reader.gaps() == {}
@@ -269,7 +269,7 @@ class Reader:
         assert self.cluster.nodes_of(SYSTEM, "coredns") == [WITH_CHECKOUT] * 2
         account = f"--as=system:serviceaccount:{NAMESPACE}:bayplan-descheduler"
         may_evict = f"kubectl auth can-i create pods --subresource=eviction -n {SYSTEM} {account}"
-        assert self.installation.checkout.attempt(may_evict) == (1, "no\n")
+        assert self.installation.checkout.attempt(may_evict) == (0, "yes\n")
         self.run(STATUS)
         self.check_doctor()
 

@@ -46,6 +46,7 @@ BY_LIST = {
     "one": (f"{ALL},enforce={{shop}}", f"{OF_ALL} enforce"),
     "everywhere": (ENFORCE, f"{OF_V2} enforce everywhere"),
     "only drains": (f"{ALL},drains.enforce={{*}}", f"{OF_ALL} drains-everywhere"),
+    "drains everywhere, and add-ons": ("drains.enforce={*,kube-system}", f"{OF_V2} drains-everywhere add-ons"),
     "add-ons, scoped": (f"{IN_SHOP},drains.enforce={{kube-system}}", f"{OF_V2} enforce add-ons"),
 }
 

@@ -149,10 +149,9 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
         other_hash = give_back | {"labels": give_back["labels"] | {TEMPLATE_HASH: "other"}}
         assert "only move the hash" in patch_refusal(api, path, {"metadata": other_hash})
         check_vetoes(admin, api, path, give_back, admitted={(OWN_VETO, None)})
-        for old, new in (("true", "5s0ns"), ("600s", "5s0ns"), ("600s0ns", "true"), ("600s0ns", "601s0ns")):
+        for old, new in (("true", "5s0ns"), ("600s0ns", "true"), ("600s0ns", "601s0ns"), ("600s0ns", "99s0ns")):
             admin.patch(path, {"metadata": veto(old)})
             assert "only the annotations" in patch_refusal(api, path, {"metadata": veto(new)})
-        api.patch(path, {"metadata": veto("99s0ns")})
     wait_until(lambda: len(ready()) == 3, "the replacement")
 
     hooks = helm("get", "hooks", "bayplan", kubeconfig=config)

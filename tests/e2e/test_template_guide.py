@@ -81,7 +81,8 @@ def test_installation_observes_and_then_follows_its_values(server, checkout):
     assert findings(server) == []
 
     apply(checkout, "enforce: [shop]", "drains: {enforce: [blog, kube-system]}")
-    expect(server, {"evict", "detach", "detach out of scope", "detach in kube-system"})
+    places = ("", " out of scope", " in kube-system")
+    expect(server, {verb + place for verb in ("evict", "detach") for place in places})
     expect_calls(server, *drains, {"shop", "blog", "kube-system"})
     expect_calls(server, *steering, {"shop"})
     assert findings(server) == []

@@ -40,7 +40,7 @@ Helm merges the mappings of several files, so a namespace that was taken off the
       {{- /* Helm has made the key "7" of 007, so that is no name to suggest. */ -}}
       {{- $names = append $names (ternary "NAME" . (regexMatch "^([0-9][0-9.e+]*|true|false)$" .) | quote) -}}
     {{- end -}}
-    {{- /* The whole path is shown: a bare `enforce` in place of drains.enforce would let Bayplan evict. */ -}}
+    {{- /* The whole path is shown: a bare `enforce` in place of drains.enforce would let Bayplan move pods. */ -}}
     {{- $keys := splitList "." .path | reverse -}}
     {{- $example := printf "%s: [%s]" (first $keys) (join ", " $names) -}}
     {{- range rest $keys }}{{ $example = printf "%s: {%s}" . $example }}{{ end -}}

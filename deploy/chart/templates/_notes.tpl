@@ -94,10 +94,10 @@ reason for the flag. Helm does not tell a chart where it came from.
   {{- else if dig "eviction" "paused" false .policy -}}
     Bayplan's evictions are paused. To go on, write `paused: false` under `policy.eviction` {{ $apply }}
   {{- else if not $names -}}
-    Bayplan only protects drains, in {{ include "bayplan.where" $drained }}. To let it act in a namespace, {{ $how }}
+    Bayplan only protects drains, in {{ include "bayplan.where" $drained }}, and may evict pods there. To let it act in a namespace, {{ $how }}
   {{- else -}}
     Bayplan acts in {{ include "bayplan.where" $names }}{{ if not (has "*" $names) }}, and observes the other namespaces in scope{{ end }}.
-    {{- with $drained }} It also protects drains in {{ include "bayplan.where" . }}.{{ end -}}
+    {{- with $drained }} It also protects drains in {{ include "bayplan.where" . }}, and may evict pods there.{{ end -}}
   {{- end -}}
 {{- end -}}
 

@@ -27,6 +27,19 @@ A hook gives its own .account and .annotations, and the extender its .account.
   {{- toJson $moved -}}
 {{- end -}}
 
+{{/* The namespaces in which it may evict only because `drains.enforce` lists them, as JSON. */}}
+{{- define "bayplan.onlyDrainedNamespaces" -}}
+  {{- $reach := include "bayplan.reach" . | fromJson -}}
+  {{- $moved := include "bayplan.movedNamespaces" . | fromJsonArray -}}
+  {{- $spared := concat $reach.protected (dig "scope" "namespaces" "exclude" list .policy | toStrings) -}}
+  {{- $names := list -}}
+  {{- range $reach.drained -}}
+    {{- $isMoved := or (has . $moved) (and (has "*" $moved) (not (has . $spared))) -}}
+    {{- if not $isMoved }}{{ $names = append $names . }}{{ end -}}
+  {{- end -}}
+  {{- toJson $names -}}
+{{- end -}}
+
 {{/*
 Drops from .object, a ClusterRole, the rules that the policy does not need. Where the policy names namespaces, the
 rules that write are printed as Roles there. Reading stays cluster-wide: every pod takes room on its node.

@@ -16,7 +16,7 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
     "namespaces" (dig "scope" "namespaces" "include" list .policy)
     "protected" (concat $named (list .root.Release.Namespace (include "bayplan.prometheusNamespace" .policy)) | compact | uniq | sortAlpha)
     "absent" list -}}
-  {{- $drains := and .policy.drains.enabled .policy.drains.enforce | default list -}}
+  {{- $drains := and (include "bayplan.drains" .root) .policy.drains.enabled .policy.drains.enforce | default list -}}
   {{- range $key, $names := dict "enforced" .policy.enforce "drained" $drains -}}
     {{- $names = without (toStrings $names) "" $.root.Release.Namespace -}}
     {{- if and $reach.namespaces (has "*" $names) -}}

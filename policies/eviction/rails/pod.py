@@ -58,7 +58,7 @@ CRITICAL: Final = "system-critical"
 def check_critical(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """The pod has the priority of `system-cluster-critical` or `system-node-critical` (2000000000 or more).
 
-    What to do: Nothing. Bayplan never evicts these pods.
+    What to do: Nothing. Only a drain moves these pods.
     """
     pod = candidate.pod
     if pod.priority_class in SYSTEM_CRITICAL:

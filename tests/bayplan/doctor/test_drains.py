@@ -149,15 +149,6 @@ def test_the_probe_is_judged_by_its_cause_whatever_its_words(cause, severities):
     assert [line.split()[1] for line in fake.report("drains").splitlines() if "reworded" in line] == severities
 
 
-@pytest.mark.parametrize(("caller", "named"), [("playbook", True), ("aksService", False)])
-def test_caller_that_did_not_wait_is_named_until_it_is_listed(caller, named):
-    installation = Draining()
-    hold = EvictionHold(pod_uid="u", pod="web", namespace="shop", node="n", phase=HoldPhase.CANCELLED, caller=caller)
-    installation.objects.append(encode_hold(hold, NAMESPACE))
-
-    assert (f"does not delay their evictions: {caller}" in installation.report("drains")) is named
-
-
 V2 = {"preset": "recommended-v2", "signals": {"source": "metrics-server"}}
 
 

@@ -51,6 +51,18 @@ def test_binding_that_does_not_deny(binding, expected):
     assert expected in fake.report("eviction")
 
 
+@pytest.mark.parametrize(
+    ("listed", "unfenced"), [(["*"], "kube-system, monitoring"), (["*", "kube-system"], "monitoring")]
+)
+def test_protected_namespace_that_the_fence_opens_for_drains(listed, unfenced):
+    fake = FakeInstallation(enforce=[], drains={"enabled": True, "enforce": listed})
+    assert "the policy protects" not in fake.report("eviction")
+
+    fake.fence(protected="[]")
+
+    assert f"the policy protects {unfenced}, but" in fake.report("eviction")
+
+
 def test_user_who_may_not_read_fences_gets_a_note():
     fake = FakeInstallation(plan={"nominate": True})
     fake.objects += component("plan-nominate")
@@ -80,8 +92,8 @@ def test_lists_are_compared(enforce, fence, expected):
     assert expected in fake.report("eviction")
 
 
-@pytest.mark.parametrize(("enforce", "expected"), [("[]", []), ("[shop]", ["shop"]), ("['*']", [""])])
-def test_right_to_evict_is_needed_only_in_the_list(enforce, expected):
+@pytest.mark.parametrize(("enforce", "expected"), [("[]", ["blog"]), ("[shop]", ["shop", "blog"]), ("['*']", [""])])
+def test_right_to_evict_is_needed_only_in_the_lists(enforce, expected):
     policy = load(f"preset: recommended-v2\nenforce: {enforce}\ndrains: {{enforce: [blog]}}", file="").policy
 
     needed = descheduler_rights(policy, "own", once=False)
@@ -89,8 +101,13 @@ def test_right_to_evict_is_needed_only_in_the_list(enforce, expected):
     assert [one.namespace for one in needed if one.resource == "pods/eviction"] == expected
 
 
-def test_no_right_is_asked_for_in_a_deleted_namespace():
-    fake = FakeInstallation(enforce=["shop", "gone"])
+@pytest.mark.parametrize(
+    "settings",
+    [{"enforce": ["shop", "gone"]}, {"enforce": [], "drains": {"enabled": True, "enforce": ["shop", "gone"]}}],
+    ids=["moves", "drains"],
+)
+def test_missing_right_to_evict_is_named_but_not_in_a_deleted_namespace(settings):
+    fake = FakeInstallation(**settings)
     fake.objects.append(raw_namespace("shop"))
     for raw in (one for one in fake.objects if one["kind"] == "ClusterRole"):
         raw["rules"] = [one for one in raw["rules"] if "pods/eviction" not in one.get("resources", ())]

@@ -158,9 +158,12 @@ _SCHEDULING = {
     ),
 }
 _MOVES = {
-    "evict": _evict("descheduler enforce, reattach enforce", "shop"),
-    "evict out of scope": _evict("descheduler enforce everywhere, reattach everywhere", "blog"),
-    "evict in kube-system": _evict("reattach add-ons", "kube-system"),
+    "evict": _evict("descheduler enforce, descheduler drains-everywhere, reattach enforce", "shop"),
+    "evict out of scope": _evict(
+        "descheduler enforce everywhere, descheduler drains-everywhere, reattach everywhere", "blog"
+    ),
+    "evict in kube-system": _evict("descheduler add-ons, reattach add-ons", "kube-system"),
+    "evict in its own namespace": _evict(NOBODY, NAMESPACE),
     "detach": _detach("descheduler surge enforce, descheduler drains-everywhere", "shop"),
     "detach out of scope": _detach("descheduler surge enforce everywhere, descheduler drains-everywhere", "blog"),
     "detach in kube-system": _detach("descheduler add-ons", "kube-system"),

@@ -54,7 +54,7 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [get]
-# To move pods. The chart grants this only in the namespaces of `enforce`.
+# To move pods, and to finish a drain's move. The chart grants this only in the namespaces of `enforce` and `drains.enforce`.
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]
