@@ -191,7 +191,7 @@ def test_the_list_is_shown_or_advised(command, names, said, monkeypatch):
         ({"enforce": []}, "nowhere (enforce is empty); all namespaces in scope are observed", []),
         ({"enforce": ["*"]}, "in every namespace in scope that is not protected", [[]]),
         ({"enforce": ["a"]}, "in a; all else in scope is observed", [["a"]]),
-        ({"enforce": [], "drains": {"enforce": ["b"]}}, "for drains alone in b; all else in scope is observed", []),
+        ({"enforce": [], "drains": {"enforce": ["b"]}}, "for drains alone in b; all else in scope is observed", [["b"]]),
     ],
 )
 def test_powers_follow_the_lists(lists, where, evicts):
@@ -199,4 +199,4 @@ def test_powers_follow_the_lists(lists, where, evicts):
 
     assert describe_powers(powers)[0] == ("Bayplan acts " if lists == {"enforce": []} else "What may act, ") + where
     assert [one["namespaces"] for one in powers["rightsNeeded"] if one["right"] == "evict pods"] == evicts
-    assert (powers["powers"][0]["mode"] == "enforce") == bool(evicts)
+    assert (powers["powers"][0]["mode"] == "enforce") == bool(lists["enforce"])
