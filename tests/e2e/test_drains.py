@@ -46,6 +46,12 @@ def statuses(running, case):
     return [one["status"] for one in running.holds() if one["spec"]["node"] == case.source]
 
 
+def evictors(running, scene):
+    """Return who has evicted each pod. The scene's own audit log lacks the leader's calls."""
+    calls = [*scene.evictions(), *running.webhook.plane.audit.evictions(namespace=scene.namespace)]
+    return {one.name: one.user for one in calls if one.granted}
+
+
 def test_a_node_is_drained_without_a_gap(running, case):
     case.add("plain").add("guarded", minAvailable=1).add("several", 3, maxUnavailable=1)
     before = case.wait_at_rest(5)
@@ -54,7 +60,7 @@ def test_a_node_is_drained_without_a_gap(running, case):
 
     assert not case.wait_at_rest(5) & before
     assert not case.gaps()
-    assert {one.name for one in case.scene.evictions() if one.granted} == before
+    assert evictors(running, case.scene).keys() == before
     wait_until(lambda: [one["phase"] for one in statuses(running, case)] == ["Done"] * 5, "the holds to end")
     assert {(one["drainer"], one["gapSeconds"], one.get("cause")) for one in statuses(running, case)} == {
         ("kubectl", 0, None)
@@ -152,7 +158,7 @@ def test_a_timeout_shorter_than_the_start_fails_kubectl_but_the_move_completes(r
     wait_until(lambda: [one["phase"] for one in statuses(running, case)] == ["Done"], "the hold to end")
     assert not case.wait_at_rest(1) & before
     assert not case.gaps()
-    assert [one.user for one in case.scene.evictions() if one.granted] == [LEADER]
+    assert evictors(running, case.scene) == dict.fromkeys(before, LEADER)
 
 
 def test_an_eviction_without_delete_options_passes_at_once(running, case):
@@ -197,7 +203,7 @@ def system(running, scene):
     running.use(POLICY)
 
 
-def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(system):
+def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(running, system):
     tolerations = [{"key": "CriticalAddonsOnly", "operator": "Exists"}]
     spec = {"priorityClassName": "system-cluster-critical", "tolerations": tolerations}
     with system.observe() as observer:
@@ -209,7 +215,7 @@ def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(system):
 
         assert not case.wait_at_rest(2) & before
         assert not case.gaps()
-    assert {one.name for one in system.evictions() if one.granted} == before
+    assert evictors(running, system).keys() == before
 
 
 @pytest.mark.usefixtures("running")

@@ -191,7 +191,11 @@ def test_the_list_is_shown_or_advised(command, names, said, monkeypatch):
         ({"enforce": []}, "nowhere (enforce is empty); all namespaces in scope are observed", []),
         ({"enforce": ["*"]}, "in every namespace in scope that is not protected", [[]]),
         ({"enforce": ["a"]}, "in a; all else in scope is observed", [["a"]]),
-        ({"enforce": [], "drains": {"enforce": ["b"]}}, "for drains alone in b; all else in scope is observed", [["b"]]),
+        (
+            {"enforce": [], "drains": {"enforce": ["b"]}},
+            "for drains alone in b; all else in scope is observed",
+            [["b"]],
+        ),
     ],
 )
 def test_powers_follow_the_lists(lists, where, evicts):
