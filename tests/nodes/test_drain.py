@@ -38,8 +38,9 @@ def test_twenty_drains_fail_no_request(start_cluster, record_property):
                 node, drained = serving_node(), node
                 assert node != drained
                 plane.kubectl("uncordon", drained)
-        record_property(name, f"{results.count(False)} of {len(results)} requests failed; drains took {sorted(seconds)} s")
-        return results.count(False)
+        failed = results.count(False)
+        record_property(name, f"{failed} of {len(results)} requests failed; drains took {sorted(seconds)} s")
+        return failed
 
     with draining(plane, without_load(), replicas=2):
         assert count_failures("with Bayplan") == 0

@@ -13,6 +13,7 @@ from policies.drains import answer_reasons
 from policies.drains.answers import Answer, answer_eviction
 from policies.values.drains import HOLD, HOLDS, PROBE_ANSWER, PROBE_POD, EvictionRequest
 from policies.values.messages import IdleCause, cause_of, with_cause
+from policies.values.other_namespaces import confined_to
 from sources.kube.api import ApiError
 from sources.kube.decode.fields import MalformedObject
 from sources.kube.holds import HoldStore
@@ -83,11 +84,12 @@ class EvictionReviewer:
             self._notes.note(answer.note)
         if not answer.held:
             return {"allowed": True}
+        message = confined_to(request.namespace, answer.message)
         status: dict[str, Any] = {
             "code": HTTPStatus.TOO_MANY_REQUESTS.value,
             "reason": "TooManyRequests",
             # kubectl puts "error when evicting" before it.
-            "message": f"only a delay: {answer.message}" if answer.reason == answer_reasons.WAITING else answer.message,
+            "message": f"only a delay: {message}" if answer.reason == answer_reasons.WAITING else message,
         }
         if answer.quiet:  # client-go then retries ten times within the one call, and under that call's timeout
             status["details"] = {"retryAfterSeconds": _KUBECTL_RETRIES_AFTER}

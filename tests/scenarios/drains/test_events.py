@@ -5,6 +5,7 @@ import pytest
 from descheduler.drains.events import HoldEvents
 from descheduler.reporting.events import EventWriter
 from policies.values.drains import EvictionHold
+from simulator.services import OWN
 from sources.kube.api import ApiError
 from tests.builders import make_cluster
 from tests.scenarios.drains.views import told
@@ -73,3 +74,22 @@ def test_events_take_little_of_the_holds_time(new_site, takes, tried):
     events.write_some()
 
     assert len(calls) == tried
+
+
+def test_no_answer_to_an_eviction_names_anything_of_another_namespace(new_site):
+    site = new_site().add().start(leader=False)
+    drain = site.drain()
+    site.run(1)
+    path = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}/evictionholds/{site.hold().pod_uid}"
+    patch = {"status": {"message": "it waits for lab/secret"}}
+    site.server.request("PATCH", path, body=patch, content_type="application/merge-patch+json")
+    site.run(6)
+    assert "it waits for [withheld" in drain.refusals[-1]
+    assert "secret" not in drain.refusals[-1]
+
+
+def test_the_probe_does_not_tell_who_has_paused_bayplan(new_site):
+    site = new_site().add().start(leader=False)
+    site.pause()
+    site.run(1)
+    assert site.refusal("bayplan-probe", "team", deleteOptions={"dryRun": ["All"]}).endswith("Bayplan is paused")
