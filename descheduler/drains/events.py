@@ -92,4 +92,4 @@ def _describe_step(before: EvictionHold, hold: EvictionHold) -> Iterator[tuple[s
             f"{hold.workload} had no Ready pod for {format_duration(hold.gap)} after {hold} left {hold.node}",
         )
     if hold.phase is HoldPhase.CANCELLED and not hold.observed:
-        yield event_reasons.DRAIN_CANCELLED, f"{hold} stays on {hold.node}: {who} has stopped asking to evict it"
+        yield event_reasons.DRAIN_CANCELLED, f"{hold} stays on {hold.node}, and {who} no longer asks to evict it: {why}"

@@ -18,7 +18,7 @@ from descheduler.moves.surge.undo import Undoer, youngest_first
 from descheduler.process.config import DeschedulerConfig
 from descheduler.reporting.metrics import Metrics
 from policies.drains.holds import as_record, in_phase, is_detached_for_drain
-from policies.values.cluster import NAMESPACES, PODS
+from policies.values.cluster import DEPLOYMENTS, NAMESPACES, PODS
 from policies.values.drains import EvictionHold, HoldPhase, PassCause
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
@@ -142,8 +142,9 @@ class RemovalWatcher:
             namespaces = _list_named(api, listing.NAMESPACES, namespace)
             deployments = _list_named(api, listing.DEPLOYMENTS, listing.LEADER, namespace)
         except ApiError as error:
-            _LOG.warning("failed to read the descheduler's own Deployment: %s", error)
-            return False
+            _LOG.warning("failed to read the descheduler's own Deployment, so its watch decides: %s", error)
+            namespaces = [*filter(None, [self._watch.get(NAMESPACES, namespace)])]
+            deployments = [*filter(None, [self._watch.get(DEPLOYMENTS, f"{namespace}/{listing.LEADER}")])]
         wants_pods = any(one.workload.wanted and not one.terminating for one in deployments)
         return wants_pods and not any(one.terminating for one in namespaces)
 

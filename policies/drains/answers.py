@@ -67,7 +67,7 @@ def _answer(
         return _find_needless(request, pod, context, surroundings) or _answer_first(
             request, pod, hold, context, surroundings
         )
-    note = _note_retry(pod, hold, context, surroundings)
+    note = _note_retry(request, pod, hold, context, surroundings)
     return replace(_answer_retry(request, pod, note or hold, context, surroundings), note=note)
 
 
@@ -87,9 +87,12 @@ def _answer_without_hold(request: EvictionRequest, pod: Pod, context: EvictionCo
 
 
 def _note_retry(
-    pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> EvictionHold | None:
-    """Return what a retry adds to a hold, whatever the answer."""
+    """Return what a retry adds to a hold, whatever the answer. Of several grace periods, the longest counts."""
+    noted, asked = (pod.grace_seconds if one is None else one for one in (hold.grace_seconds, request.grace_seconds))
+    if asked > noted:
+        return replace(hold, grace_seconds=int(asked), retried_at=context.now)
     if hold.holding and not hold.stranded and (workload := _find_stranded(pod, None, context, surroundings)):
         return replace(hold, stranded=workload, retried_at=context.now)
     return replace(hold, retried_at=context.now) if context.now - hold.last_request_at >= NOTE_EVERY else None
@@ -247,10 +250,20 @@ def _answer_despite_hold(
         return Answer(PassCause.OBSERVING.value, eligibility.why_observed(pod.namespace))
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
         return Answer(answer_reasons.NOT_HELD, why)
-    # In a rollback, a PDB still counts the replacement that is about to go. So Bayplan refuses in its place.
-    if hold.phase is HoldPhase.GIVING_BACK and context.view.pdbs_of(pod):
+    if _stands_in_for_pdb(pod, hold, context):
         return None
     return None if callers.is_known_to_wait(request, hold, surroundings, context.policy.drains) else _UNKNOWN_CALLER
+
+
+def _stands_in_for_pdb(pod: Pod, hold: EvictionHold, context: EvictionContext) -> bool:
+    """Return whether a PDB would refuse a detached pod but for its replacement. Any caller may be refused then.
+
+    A PDB counts the replacement once it is Ready, although it may not be available yet, or be about to go.
+    """
+    new = context.cluster.pods.get(hold.replacement_uid or "")
+    added = int(new is not None and new.ready and not new.terminating)
+    budgets = context.view.pdbs_of(pod) if pod.detached else ()
+    return any((pdb.disruptions_allowed or 0) <= added for pdb in budgets)
 
 
 def _answer_retry(

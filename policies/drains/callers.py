@@ -48,16 +48,21 @@ def is_known_to_wait(
     """Return whether a caller retries after a refusal. `hold` is the pod's open one.
 
     kubectl and the autoscalers may have any user name, so they are told by how the node was closed. But another tool
-    may evict from that node too. These three always send `deleteOptions`, which Ansible and most scripts leave out.
+    may evict from that node too, so the request must also have their form. Ansible sends `deleteOptions` only for a
+    grace period, and then looks exactly like `kubectl drain --grace-period`.
     """
     caller = request.caller
     if is_handler(caller) or is_listed(caller, (*_RETRYING, *settings.patient_callers, *settings.held_callers)):
         return True
-    if not (request.has_options or is_listed(caller, _AUTOSCALERS)):
-        return False
-    if hold is not None and hold.caller == caller and hold.drainer is not Drainer.UNKNOWN:
+    asks_like_kubectl = request.has_options and request.grace_seconds is None
+    if asks_like_kubectl and hold is not None and (hold.caller, hold.drainer) == (caller, Drainer.KUBECTL):
         return True  # even if somebody has uncordoned the node since
     node = surroundings.node()
-    if node is not None and find_autoscaler(node) is not None:
+    if node is not None and find_autoscaler(node) and (request.has_options or is_listed(caller, _AUTOSCALERS)):
         return True
-    return request.has_options and surroundings.cordoned_by().startswith("kubectl")
+    return asks_like_kubectl and is_kubectl(surroundings.cordoned_by())
+
+
+def is_kubectl(manager: str) -> bool:
+    """Return whether a field manager is kubectl, or OpenShift's build of it."""
+    return manager.startswith("kubectl") or manager.removesuffix(".exe") == "oc"

@@ -8,7 +8,7 @@ A drain that joins another caller's hold gets only the rest of `drains.deadline`
 import math
 from typing import Final
 
-from policies.drains.callers import is_listed
+from policies.drains.callers import is_kubectl, is_listed
 from policies.drains.eligibility import is_evictable
 from policies.drains.notices import find_autoscaler, is_draining, notice_of, spare_time
 from policies.eviction.context import EvictionContext
@@ -30,7 +30,7 @@ def identify_drainer(caller: str, node: Node, settings: Drains, *, cordoned_by: 
         return autoscaler
     if is_listed(caller, settings.patient_callers):
         return Drainer.PATIENT
-    by_hand = cordoned_by.startswith("kubectl") and not caller.startswith("system:serviceaccount:")
+    by_hand = is_kubectl(cordoned_by) and not caller.startswith("system:serviceaccount:")
     return Drainer.KUBECTL if by_hand else Drainer.UNKNOWN
 
 

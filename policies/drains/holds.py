@@ -99,6 +99,10 @@ def is_still_wanted(hold: EvictionHold, context: EvictionContext) -> bool:
     node = context.cluster.nodes.get(hold.node)
     if node is not None and is_draining(node):
         return True
+    return _is_held_anywhere(hold, context)
+
+
+def _is_held_anywhere(hold: EvictionHold, context: EvictionContext) -> bool:
     return hold.drainer is Drainer.UNKNOWN and is_listed(hold.caller, context.policy.drains.held_callers)
 
 
@@ -117,13 +121,13 @@ def is_detached_for_drain(pod: Pod, namespace: str) -> bool:
 
 
 def hidden_siblings(hold: EvictionHold, pod: Pod, context: EvictionContext) -> list[Pod]:
-    """Return the other detached pods that an unknown caller might take together with one that is not replaced.
+    """Return the other detached pods that one of `heldCallers` might take with one that is not replaced.
 
     A caller that limits itself for each ReplicaSet, as VPA does, counts them again only once they are given back.
     """
     new = context.cluster.pods.get(hold.replacement_uid or "")
     namespace = context.own_namespace
-    if hold.drainer is not Drainer.UNKNOWN or not is_detached_for_drain(pod, namespace) or (new and new.ready):
+    if not _is_held_anywhere(hold, context) or not is_detached_for_drain(pod, namespace) or (new and new.ready):
         return []
     one_by_one = any((pdb.disruptions_allowed or 0) <= 1 for pdb in context.view.pdbs_of(pod))
     if one_by_one or math.isfinite(end_by_notice(hold, pod, context)):
@@ -139,13 +143,15 @@ def steady_after(hold: EvictionHold | None, pod: Pod, context: EvictionContext) 
 
     That is `minReadySeconds`, as in a rollout. Without a probe, Ready does not mean that a pod serves, so it is longer.
     """
+    if hold is not None and context.now >= deadline_of(hold, context.policy.drains):
+        return 0.0  # the pod goes anyway, if its caller still asks
     ref = context.cluster.workload_of.get(pod.uid)
     workload = context.cluster.workloads.get(ref) if ref else None
     template = context.cluster.templates.get(pod.owner.uid) if pod.owner else None
     available_after = workload.strategy.min_ready_seconds if workload and workload.strategy else 0.0
     # An autoscaler that counts the old pod adds replicas until it is gone.
     hurried = hold is not None and (hold.release_by or 0 < hold.replicas < ((workload and workload.wanted) or 0))
-    if hurried or (template is not None and template.probed):
+    if hurried or (template is not None and template.probed and not template.may_serve_unprobed):
         return available_after
     return max(available_after, context.policy.eviction.ready_for)
 

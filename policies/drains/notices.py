@@ -86,7 +86,7 @@ def spare_time(node: Node | None, drainer: Drainer, caller: str = "", *, shutdow
         return math.inf
     handled = is_handler(caller) or any(taint.key.startswith(_HANDLER_TAINTS) for taint in node.taints)
     if drainer is Drainer.UNKNOWN and not handled:
-        return 0.0  # it may never ask again
+        return 0.0  # how soon it asks again is not known
     spare = notice - _HEARD_AFTER - shutdown - (_SLOW_RETRY if drainer is Drainer.PATIENT else _RETRY)
     return spare if spare >= _SHORTEST_HOLD else 0.0
 

@@ -149,7 +149,8 @@ class HoldStore:
 
     def note_retry(self, hold: EvictionHold) -> EvictionHold:
         """Store that the caller has asked again, whatever else has changed."""
-        spec = {"retriedAt": hold.retried_at} | ({"stranded": hold.stranded} if hold.stranded else {})
+        found = {"stranded": hold.stranded, "gracePeriodSeconds": hold.grace_seconds}
+        spec = {"retriedAt": hold.retried_at} | {key: value for key, value in found.items() if value}
         return self._send("PATCH", hold.pod_uid, body={"spec": spec}, content_type=_MERGE)
 
     def update(self, hold: EvictionHold) -> EvictionHold:

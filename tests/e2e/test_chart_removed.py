@@ -235,14 +235,14 @@ def test_wider_permission_of_a_feature_must_be_accepted(release, settings, accep
         ("enforce={*},drains.enforce={*,shop,kube-system}", "kube-system"),
     ],
 )
-def test_right_to_evict_for_drains_must_be_accepted_once(release, lists, places):
-    sets = f"preset=recommended-v2,layout=webhook,{lists}"
+def test_right_to_evict_for_drains_takes_a_second_upgrade(release, lists, places):
+    sets = f"preset=recommended-v2,layout=webhook,policy.drains.enabled=true,{lists}"
     release.install(sets)
 
-    with pytest.raises(RuntimeError, match=f"right to evict pods in {places}\\. .* `policy.drains.enabled: true`"):
+    with pytest.raises(RuntimeError, match=f"right to evict pods in {places}\\. .* in a second upgrade"):
         release.plan("", "--reuse-values")
-    accepted = release.upgrade("policy.drains.enabled=true", "--reuse-values")
-    assert granted([*release.plan(sets).values()]) == granted([*accepted.values()])
+    shortened = release.upgrade(sets.rpartition("drains.enforce")[0].removesuffix("policy.").rstrip(","))
+    assert granted([*release.plan(sets).values()]) != granted([*shortened.values()])
 
 
 @pytest.mark.parametrize(

@@ -80,16 +80,15 @@ Helm cannot tell a default from a written value, so a deliberate change takes a 
       {{- end -}}
     {{- end -}}
 
-    {{- /* `drains.enforce` gave no right to evict. Writing the setting accepts it. */ -}}
+    {{- /* `drains.enforce` gave no right to evict. No value can accept that, as the old values may have it already. */ -}}
     {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
-    {{- $written := .Values.policy | default dict -}}
-    {{- $drained := include "bayplan.onlyDrainedNamespaces" (dict "root" . "policy" $policy) | fromJsonArray -}}
-    {{- if and $drained (not ($written.drains).enabled) -}}
-      {{- $problems = append $problems (printf "drains.enforce: to finish a drain's move, this upgrade would add the right to evict pods in %s. To accept that, write `policy.drains.enabled: true` into your values for this upgrade. Otherwise shorten the list" (include "bayplan.where" $drained)) -}}
+    {{- with include "bayplan.onlyDrainedNamespaces" (dict "root" . "policy" $policy) | fromJsonArray -}}
+      {{- $problems = append $problems (printf "drains.enforce: to finish a drain's move, this upgrade would add the right to evict pods in %s. Shorten the list. To grant that right, restore it in a second upgrade" (include "bayplan.where" .)) -}}
     {{- end -}}
 
     {{- /* Under any policy but the shipped preset, these features had fewer permissions. Writing the setting accepts more. */ -}}
     {{- if ne $preset "recommended-v2" -}}
+      {{- $written := .Values.policy | default dict -}}
       {{- $features := list
         (dict "role" "bayplan-surge-extended" "on" (dig "eviction" "surge" "enabled" false $policy) "value" "eviction.surge.enabled")
         (dict "role" "bayplan-devices" "on" (and (include "bayplan.makesRoom" $policy) $policy.plan.trigger) "value" "plan.trigger") -}}

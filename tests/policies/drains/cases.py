@@ -102,9 +102,9 @@ OBSERVING = {"policy": {"enforce": []}}
 BLIND = {"cluster": {"unreadable": {"pods": "timeout"}}}
 EXCLUDED = {"policy": {"scope": {"namespaces": {"exclude": ["default"]}}}}
 RECREATE = {"workload": {"strategy": Strategy(recreate=True)}}
-PROBED = {
-    "cluster": {"templates": {POD.owner.uid: PodTemplate(controller_uid=POD.owner.uid, labels=POD.labels, probed=True)}}
-}
+_TEMPLATE = PodTemplate(controller_uid=POD.owner.uid, labels=POD.labels, probed=True)
+PROBED = {"cluster": {"templates": {POD.owner.uid: _TEMPLATE}}}
+SIDECAR_PROBED = {"cluster": {"templates": {POD.owner.uid: replace(_TEMPLATE, may_serve_unprobed=True)}}}
 SETTLES = {"workload": {"strategy": Strategy(min_ready_seconds=5)}}
 TWO = {"workload": {"wanted": 2}, "others": [SIBLING]}
 REFUSING = {"pdbs": [make_pdb()]}

@@ -21,6 +21,7 @@ from tests.policies.drains.cases import (
     SETTLES,
     SHORT,
     SIBLING,
+    SIDECAR_PROBED,
     TWO,
     add_on,
     make_context,
@@ -48,6 +49,8 @@ ANSIBLE = {"request": {"has_options": False}}
 KURED = {"request": {"caller": "system:serviceaccount:ops:kured"}, "around": {"cordoned_by": "kured"}}
 LISTED = {"policy": {"drains": {"patientCallers": ["ops"]}}}
 TIMED_OUT = {"hold": CANCELLED | {"cause": PassCause.DEADLINE, "age": 900, "silent": 800}}
+ALLOWS_ONE = {"pdbs": [make_pdb(1)]}
+ANYWHERE = {"policy": {"drains": {"heldCallers": ["ops"]}}}
 CROWDED = {"is_short_of_room": True}
 FIXED_SIZE = {"is_growing": False}
 LAST_NODE = FIXED_SIZE | {"has_open_node": False}
@@ -74,8 +77,8 @@ HELD = {
     "sibling Ready only since the hold": (surging(replacement(5), age=5, replicas=3) | WANTS_THREE, "waiting"),
     "notice, but a PDB refuses too": ({"hold": {"release_by": NOW}} | REFUSING, RETRY),
     "notice, with time left": ({"hold": {"release_by": NOW + 7}}, f"{RETRY} 7 s more"),
-    "a sibling is detached": (surging(DETACHED, age=109), UNDO),
-    "a PDB would let both detached pods go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(2)]}, UNDO),
+    "a sibling is detached": (surging(DETACHED, age=109) | ANYWHERE, UNDO),
+    "a PDB would let both detached pods go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(2)]} | ANYWHERE, UNDO),
     "overdue undo on an open node": (surging(DETACHED, age=110) | LISTED_ON_OPEN_NODE, UNDO),
     "short of room, but a node may come": ({"around": CROWDED}, FIRST),
     "no node comes, but there is room": ({"around": FIXED_SIZE}, FIRST),
@@ -98,6 +101,11 @@ HELD = {
     "timed out before the node was closed anew": (TIMED_OUT, FIRST),
     "timed out, but a PDB refuses too": (TIMED_OUT | REFUSING | {"around": {"closed_at": NOW - 1000}}, FIRST),
     "a script, in place of a PDB during an undo": (surging(phase=HoldPhase.GIVING_BACK) | SCRIPT | REFUSING, "waiting"),
+    "a script, in place of a PDB that counts the replacement": (
+        surging(replacement(5)) | SCRIPT | ALLOWS_ONE,
+        "waiting",
+    ),
+    "only a sidecar has a probe": (surging(replacement(29)) | SIDECAR_PROBED, "waiting: its replacement new"),
     "available only after minReadySeconds": (
         surging(replacement(4)) | PROBED | SETTLES,
         "waiting: its replacement new",
@@ -134,11 +142,14 @@ PASSED = {
         {"request": {"caller": "termination-handler", "grace_seconds": 90}},
         "notice",
     ),
-    "known drainer, beside a detached sibling": (surging(DETACHED, age=90, drainer=Drainer.KUBECTL), "deadline"),
-    "Ready replacement, beside a detached sibling": (surging(DETACHED, replacement(1), age=90), "deadline"),
-    "a PDB lets one detached pod go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(1)]}, "deadline"),
-    "no undo under a notice": (surging(DETACHED, age=90, release_by=NOW + 5), "deadline"),
-    "the sibling's undo is overdue": (surging(DETACHED, age=110), "deadline"),
+    "known drainer, beside a detached sibling": (
+        surging(DETACHED, age=90, drainer=Drainer.KUBECTL) | ANYWHERE,
+        "deadline",
+    ),
+    "Ready replacement, beside a detached sibling": (surging(DETACHED, replacement(1), age=90) | ANYWHERE, "deadline"),
+    "a PDB lets one detached pod go": (surging(DETACHED, age=90) | ALLOWS_ONE | ANYWHERE, "deadline"),
+    "no undo under a notice": (surging(DETACHED, age=90, release_by=NOW + 5) | ANYWHERE, "deadline"),
+    "the sibling's undo is overdue": (surging(DETACHED, age=110) | ANYWHERE, "deadline"),
     "exempt": ({"policy": {"drains": {"exemptCallers": ["ops"]}}}, "exempt: ops is in drains.exemptCallers"),
     "open node": ({"node": {"cordoned": False}}, "no-drain"),
     "node was just deleted": ({"around": {"node": None}}, "no-drain"),
@@ -158,6 +169,9 @@ PASSED = {
     "a sibling serves on the last node": (TWO | {"hold": {}, "around": LAST_NODE}, "not-needed"),
     "a script": (SCRIPT, "no-retries"),
     "a script, and a PDB refuses": (SCRIPT | REFUSING, "no-retries"),
+    "a script that the PDB would let through anyway": (surging(replacement()) | SCRIPT | ALLOWS_ONE, "no-retries"),
+    "a script, once the replacement is available": (surging(replacement(30)) | SCRIPT | ALLOWS_ONE, "replaced"),
+    "kured, beside a detached sibling": (surging(DETACHED, age=90, **KURED["request"]) | KURED, "deadline"),
     "a script retries": (surging() | SCRIPT, "no-retries"),
     "a script during an undo": (surging(phase=HoldPhase.GIVING_BACK) | SCRIPT, "no-retries"),
     "a script beside a detached sibling": (surging(DETACHED, age=90) | SCRIPT, "no-retries"),
@@ -190,7 +204,10 @@ NOTES = {
     "a script": (SCRIPT, None),
     "a script that a PDB refuses": (SCRIPT | REFUSING, new_hold()),
     "a script, observing": (SCRIPT | OBSERVING, None),
-    "the request's grace period": ({"request": {"grace_seconds": 0}}, new_hold(grace_seconds=0)),
+    "the request's grace period": ({"request": {"grace_seconds": 0}} | LISTED, new_hold(grace_seconds=0)),
+    "a longer one": ({"hold": {"grace_seconds": 1}, "request": {"grace_seconds": 600}}, make_hold(grace_seconds=600)),
+    "the pod's own is longer": ({"hold": {"grace_seconds": 1}}, make_hold(grace_seconds=POD.grace_seconds)),
+    "a shorter one": ({"hold": {}, "request": {"grace_seconds": 1}}, None),
     "no leader ended the last": ({"hold": {"age": 100, "silent": 90}}, new_hold()),
     "the last was observed": ({"hold": {"observed": True}}, new_hold()),
     "the last was halted": ({"hold": ASKED_ONCE | {"cause": PassCause.HALTED}}, new_hold()),

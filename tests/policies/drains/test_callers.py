@@ -15,7 +15,10 @@ BY_KARPENTER = {"node": tainted("karpenter.sh/disrupted")}
 BY_AUTOSCALER = {"node": tainted("ToBeDeletedByClusterAutoscaler")}
 CALLERS = {
     "kubectl": ({}, BY_KUBECTL, None, True),
-    "kubectl with a grace period": ({"grace_seconds": 10}, BY_KUBECTL, None, True),
+    "oc": ({}, {"cordoned_by": "oc"}, None, True),
+    "Ansible with a grace period, after kubectl's cordon": ({"grace_seconds": 0}, BY_KUBECTL, None, False),
+    "the same, and a PDB has refused it": ({"grace_seconds": 10}, BY_KUBECTL, {"drainer": Drainer.KUBECTL}, False),
+    "Cluster Autoscaler under another name": ({"grace_seconds": 10}, BY_AUTOSCALER, None, True),
     "kubectl in a pipeline": ({"caller": f"{ACCOUNT}deployer"}, BY_KUBECTL, None, True),
     "kubectl after an uncordon": ({}, {}, {"drainer": Drainer.KUBECTL}, True),
     "Ansible": (BARE, {"cordoned_by": "OpenAPI-Generator"}, None, False),

@@ -145,6 +145,7 @@ FROM_SURGING = {
     "caller stopped": (surging(replacement(), **SILENT), "Surging: *new is not Ready"),
     "caller stopped, and replaced": (surging(replacement(30), **SILENT), "Landed: *"),
     "caller stopped, and opened the node": (surging(replacement(30), **SILENT) | OPEN, "GivingBack: *stopped retrying"),
+    "Ready, but not available by the deadline": (surging(replacement(1), age=90, silent=90) | SLOW_START, "Landed: *"),
     "caller stopped, and crashing": (surging(replacement(health=CRASHING), **SILENT), "GivingBack failed: *"),
     "caller stopped, and late": (surging(replacement(), age=90, silent=90), "GivingBack deadline: *"),
     "caller of a rule's pod stopped": (surging(**SILENT) | BY_A_RULE | OPEN, "Cancelled: *"),

@@ -42,7 +42,13 @@ def run_playbook(site, on, **body):
 
 @pytest.mark.parametrize(
     ("manager", "options"),
-    [("tool", None), ("tool", {}), ("kubectl", None), ("OpenAPI-Generator", {"gracePeriodSeconds": 60})],
+    [
+        ("tool", None),
+        ("tool", {}),
+        ("kubectl", None),
+        ("kubectl", {"gracePeriodSeconds": 60}),
+        ("OpenAPI-Generator", {"gracePeriodSeconds": 60}),
+    ],
 )
 def test_a_tool_that_is_not_known_to_wait_is_never_refused(new_site, caplog, manager, options):
     site = new_site().add("a").add("b").start()
@@ -60,6 +66,13 @@ def test_a_pod_that_its_pdb_keeps_is_moved_for_a_script_that_asks_once(new_site)
     assert "disruption budget" in run_playbook(site, "n1")
     site.run(15)
     assert (site.names(on="n1"), site.gaps, site.hold().outcome) == ([], {}, "replaced")
+
+
+def test_a_script_gets_past_a_pdb_only_once_the_replacement_is_available(new_site):
+    site = new_site().add(pdb={"minAvailable": 1}, patch={"spec": {"minReadySeconds": 30}}).start()
+    drain = site.drain(manager="script")
+    site.run(50)
+    assert 40 <= drain.took <= 45
 
 
 @pytest.mark.slow
@@ -114,15 +127,15 @@ def test_a_deadline_releases_no_more_than_the_caller_would_have_taken(new_site, 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("leader_dies", "took"), [(False, 30), (True, 40)])
-def test_kured_gets_all_replicas_soon_after_the_deadline(new_site, leader_dies, took):
+@pytest.mark.parametrize("leader_dies", [False, True])
+def test_kured_gets_all_replicas_at_the_deadline(new_site, leader_dies):
     site = new_site(start_after=900, drains={"deadline": "20s"}).add(replicas=3).start()
     drain = site.drain(manager="kured", user=KURED)
     site.run(5)
     if leader_dies:
         site.kill_leader()
     site.run(40)
-    assert 20 < drain.took <= took
+    assert 20 <= drain.took <= 25
 
 
 def test_only_the_services_reviewer_defers_an_answer_that_needs_the_api(new_site):

@@ -8,6 +8,7 @@ from simulator.cluster import deployment
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, too_many_requests
 from simulator.services import OWN
+from tests.descheduler.surging import PROBE
 
 NEVER = 1000.0  # seconds until a pod is Ready
 SHORT = {"deadline": "20s", "longDeadline": "40s"}
@@ -90,21 +91,31 @@ def test_the_move_is_finished_for_a_caller_that_has_gone_silent(new_site, start,
 
 
 @pytest.mark.parametrize(("options", "grace"), [({}, 30), ({"gracePeriodSeconds": 600}, 600)])
-def test_the_pod_gets_the_grace_period_that_the_caller_has_asked_for(new_site, options, grace):
+def test_the_pod_gets_the_longest_grace_period_that_was_asked_for(new_site, options, grace):
     site = new_site().add().start()
     site.cordon(by="kubectl")
     (name,) = site.names()
-    assert site.refusal(name, "admin", deleteOptions=options)
-    site.run(14)
+    assert site.refusal(name, "eks:node-manager", deleteOptions={"gracePeriodSeconds": 1})
+    site.run(2)
+    assert site.refusal(name, "eks:node-manager", deleteOptions=options)
+    site.run(12)
     assert site.server.find("pods", name, "default")["metadata"]["deletionGracePeriodSeconds"] == grace
 
 
-def test_a_pod_without_a_probe_waits_for_ready_for(new_site):
+@pytest.mark.parametrize(
+    ("containers", "waits"),
+    [([{}], True), ([{}, PROBE], True), ([PROBE, {"ports": [{"containerPort": 80}]}], True), ([PROBE, {}], False)],
+    ids=["no probe", "only the sidecar's", "a port without one", "a silent sidecar"],
+)
+def test_a_pod_that_may_serve_without_a_probe_waits_for_ready_for(new_site, containers, waits):
     site = new_site(eviction={"surge": {"withoutProbe": True}})
-    site.server.put(deployment("web", namespace="default", replicas=1, cores=0.1))
+    raw = deployment("web", namespace="default", replicas=1, cores=0.1)
+    spec = raw["spec"]["template"]["spec"]
+    spec["containers"] = [spec["containers"][0] | one | {"name": f"c{at}"} for at, one in enumerate(containers)]
+    site.server.put(raw)
     drain = site.start().drain()
     site.run(50)
-    assert 40 <= drain.took <= 45
+    assert 10 <= drain.took - 30 * waits <= 15
 
 
 @pytest.mark.parametrize("stop", ["pause", "uncordon"])
@@ -194,13 +205,16 @@ def test_the_webhook_lets_a_replaced_pod_go_without_a_leader(new_site):
     assert not site.gaps
 
 
+@pytest.mark.parametrize("throttled", [True, False])
 @pytest.mark.parametrize("installed", [True, False])
-def test_a_leader_that_stops_leaves_its_surges_only_to_a_successor(new_site, installed):
+def test_a_leader_that_stops_leaves_its_surges_only_to_a_successor(new_site, installed, throttled):
     site = new_site().add().start()
     if installed:
         site.server.put(deployment("bayplan-descheduler", namespace=OWN, replicas=2, cores=0.1))
     site.drain()
     site.run(3)
+    if throttled:
+        site.server.faults.add(Fail(too_many_requests()), user="leader-*", path="*/namespaces", times=math.inf)
     site.cluster.descheduler.process.undo_unfinished()
     assert len(site.detached()) == installed
 

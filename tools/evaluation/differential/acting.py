@@ -120,7 +120,7 @@ class Player:
     def _ask(self, pod: str, workload: str) -> Request:
         request = Request(self._recorder.now, self._index, workload, pod, "accepted")
         path = f"/api/v1/namespaces/{NAMESPACE}/pods/{pod}/eviction"
-        body: Raw = {"metadata": {"name": pod}} | ({"deleteOptions": {}} if self._actor.kind == "kubectl" else {})
+        body: Raw = {"metadata": {"name": pod}} | self._options(workload)
         try:
             self._server.connect(self._actor.user).request("POST", path, body=body)
         except StatusError as error:
@@ -130,6 +130,12 @@ class Player:
         self._recorder.outcome.requests.append(request)
         self._recorder.remark(f"{self._name} asks for {pod}", request.answer)
         return request
+
+    def _options(self, workload: str) -> Raw:
+        """Return the request's `deleteOptions`. kubectl always sends them, and Ansible for a grace period."""
+        grace = {"gracePeriodSeconds": self._workloads[workload].grace}
+        options = {"kubectl": {}, "Ansible with reruns": grace}.get(self._actor.kind)
+        return {} if options is None else {"deleteOptions": options}
 
     def _set_closed(self, *, closed: bool) -> None:
         actor = self._actor
