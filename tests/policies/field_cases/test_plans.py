@@ -71,7 +71,9 @@ def test_fc_026_a_pod_under_two_budgets_is_in_no_plan() -> None:
     )
     cluster = replace(the_paper(), pdbs=two)
 
-    assert said(the_papers_plan(), cluster) == ("pdb: several PDBs: default/all, default/web select default/web-2")
+    assert said(the_papers_plan(), cluster) == (
+        "pdb: default/web-2: several PDBs: default/all, default/web select default/web-2"
+    )
 
 
 def test_fc_028_one_ready_replica_must_stay_and_a_single_one_is_never_taken() -> None:
@@ -87,7 +89,7 @@ def test_fc_028_one_ready_replica_must_stay_and_a_single_one_is_never_taken() ->
     assert said(make_plan(cluster, move={"duo-0": "n3"}), cluster) is None
     for name in ("solo", "half"):
         assert said(make_plan(cluster, move={f"{name}-0": "n3"}), cluster) == (
-            f"ready-floor: 0 Ready replicas of Deployment default/{name} would be left, but "
+            f"ready-floor: default/{name}-0: 0 Ready replicas of Deployment default/{name} would be left, but "
             "plan.eviction.minReadyReplicas is 1"
         )
 
@@ -106,9 +108,9 @@ def test_fc_030_all_limits_hold_at_once_and_a_limit_of_zero_means_none() -> None
 
     assert limited("node", 3) is None
     within = "per 10 min in plan.eviction.limits"
-    assert str(limited("node", 2)).startswith(f"limits: node limit of 2 {within}: 2 used")
-    assert str(limited("namespace", 1)).startswith(f"limits: namespace limit of 1 {within}: 1 used")
-    assert limited("cluster", 0) == f"limits: cluster limit of 0 {within}: no evictions allowed"
+    assert str(limited("node", 2)).startswith(f"limits: default/app2-0: node limit of 2 {within}: 2 used")
+    assert str(limited("namespace", 1)).startswith(f"limits: default/app1-0: namespace limit of 1 {within}: 1 used")
+    assert limited("cluster", 0) == f"limits: default/app0-0: cluster limit of 0 {within}: no evictions allowed"
 
 
 def test_fc_032_a_plan_takes_nobody_while_the_last_replacement_is_not_settled() -> None:
