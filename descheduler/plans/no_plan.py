@@ -35,15 +35,15 @@ class NoPlanReporter:
         if result.plan is not None:
             self.memory.why_none = ""
         if result.verdict is not None and result.computed is not None:
-            self._tell([*waiting(result.computed)], result.detail, request)
+            self._tell([*waiting(result.computed)], result.detail, request, in_event=result.verdict.for_event)
 
     def report_unlisted(self, result: PlanningResult, request: PlanRequest, loaded: LoadedPolicy) -> None:
         """Tell the listed pods that an observed plan would seat which namespaces it needs."""
         pods = self.unlisted.learn(result, loaded)
         if why := self.unlisted.why_waiting(pods, self.memory.deps.policy()):
-            self._tell(pods, why, request)
+            self._tell(pods, why, request, in_event=why)
 
-    def _tell(self, pods: Sequence[Pod], why: str, request: PlanRequest) -> None:
+    def _tell(self, pods: Sequence[Pod], why: str, request: PlanRequest, *, in_event: str) -> None:
         deps = self.memory.deps
         unlisted = partial(self.unlisted.why_waiting, loaded=deps.policy())
         self.memory.why_none = unlisted(pods) or why
@@ -51,7 +51,7 @@ class NoPlanReporter:
         if deps.leads():
             hints = ((pod, unlisted([pod], reader=pod.namespace)) for pod in pods)
             deps.events.tell(
-                event for pod, hint in hints for event in outcome.no_plan_events([pod], hint or why, key=hint)
+                event for pod, hint in hints for event in outcome.no_plan_events([pod], hint or in_event, key=hint)
             )
             deps.reporter.write_no_plan(self.memory.why_none, trigger=request.trigger, at=deps.reader.now())
 

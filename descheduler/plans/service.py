@@ -28,7 +28,7 @@ from descheduler.plans.solve.request_solver import (
     RequestSolver,
 )
 from descheduler.plans.store import PlanSlotStore, PlanStore
-from descheduler.reporting.events import EventWriter, MutedEventWriter
+from descheduler.reporting.events import EventWriter
 from descheduler.reporting.reporter import Reporter
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.solution import Solver
@@ -212,6 +212,7 @@ class PlanServiceSettings:
     leads: Callable[[], bool]
     reader: ClusterReader
     pods: Callable[[], Mapping[str, Pod]]
+    events: EventWriter
     registry: CollectorRegistry
     clock: Clock
     stop: threading.Event
@@ -219,7 +220,6 @@ class PlanServiceSettings:
     failed_solves: Path | None = None
     keeper_image: str | None = None
     open_solver: OpenSolver | None = None
-    on_failed_event: Callable[[], None] = lambda: None
     rejection: Callable[[], str | None] = lambda: None
     installed: bool = True
     controllers: Mapping[str, Callable[[RequestSolver], PlanningResult]] = field(default_factory=dict)
@@ -277,9 +277,7 @@ class PlanService:
                 writer=f"{setting.holder}/plan",
                 clock=setting.clock,
             ),
-            events=(EventWriter if setting.installed else MutedEventWriter)(
-                setting.api, instance=setting.holder, clock=setting.clock, on_failure=setting.on_failed_event
-            ),
+            events=setting.events,
             reporter=Reporter(setting.api, namespace=setting.namespace),
             metrics=self.metrics,
             gate=gate,

@@ -116,7 +116,7 @@ class Wiring:
             interval=lambda loaded: None if watch is None else setting.interval or loaded.policy.signals.step,
             ledger_store=self._ledger_store,
             reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock, once=watch is None),
-            events=self._event_writer(muted=not self._installed),
+            events=self._event_writer(watch, muted=not self._installed),
             metrics=self._metrics,
             # How it works with the other controllers.
             gate=self.gate,
@@ -159,7 +159,7 @@ class Wiring:
             failed_solves=setting.failed_solves,
             keeper_image=setting.keeper_image,
             open_solver=setting.open_solver,
-            on_failed_event=self._metrics.events_failed.inc,
+            events=self._event_writer(watch, muted=not self._installed),
             rejection=lambda: setting.policy.trouble,
             installed=self._installed,
             controllers={CONSOLIDATION: _LazyConsolidator(handover).serve},
@@ -178,7 +178,7 @@ class Wiring:
             holder=setting.holder,
             watch=watch,
             controls=self._controls_reader(),
-            events=self._event_writer(),
+            events=self._event_writer(watch),
             reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock),
             metrics=self._metrics,
             clock=setting.clock,
@@ -195,7 +195,7 @@ class Wiring:
             api=setting.api,
             watch=watch,
             controls=self._controls_reader(),
-            events=self._event_writer(),
+            events=self._event_writer(watch),
             metrics=self._metrics,
             clock=setting.clock,
             leads=self._elector.leads,
@@ -213,11 +213,16 @@ class Wiring:
             stops=self._stops,
         )
 
-    def _event_writer(self, *, muted: bool = False) -> EventWriter:
+    def _event_writer(self, watch: ClusterWatch | None, *, muted: bool = False) -> EventWriter:
         setting = self._setting
         writer_class = MutedEventWriter if muted else EventWriter
-        on_failure = self._metrics.events_failed.inc
-        return writer_class(setting.api, instance=setting.holder, clock=setting.clock, on_failure=on_failure)
+        return writer_class(
+            setting.api,
+            instance=setting.holder,
+            clock=setting.clock,
+            on_failure=self._metrics.events_failed.inc,
+            namespaces=watch.namespaces_seen if watch else lambda: None,
+        )
 
 
 class _LazyConsolidator:

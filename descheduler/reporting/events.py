@@ -9,7 +9,7 @@ Whoever can view a namespace reads its Events, so none is written with anything 
 import hashlib
 import logging
 from collections import OrderedDict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any, Final, Literal
@@ -26,6 +26,7 @@ _LOG: Final = logging.getLogger("descheduler.eventing")
 COMPONENT: Final = "bayplan-descheduler"
 _LONGEST_MESSAGE: Final = 1024  # the API rejects longer messages
 _LONGEST_NAME: Final = 220  # leaves room for the hash within 253
+_REPEAT: Final = 600.0  # seconds
 _NAMESPACE: Final = "default"  # for events about cluster-scoped objects; the API allows no other namespace
 _API_VERSIONS: Final = {
     "Pod": "v1",
@@ -56,11 +57,6 @@ class Notice:
         words = f"{self.kind}/{self.namespace}/{self.name}/{self.uid}/{self.reason}/{self.key}"
         return f"{self.name[:_LONGEST_NAME]}.{hashlib.sha256(words.encode()).hexdigest()[:16]}"
 
-    @property
-    def published(self) -> str:
-        """As much of the message as the readers of the event's namespace may see."""
-        return confined_to(self.namespace or _NAMESPACE, self.message)[:_LONGEST_MESSAGE]
-
 
 def about_pod(pod: Pod, *, reason: str, message: str, key: str = "") -> Notice:
     """Return an event notice about a pod."""
@@ -84,7 +80,8 @@ def about_node(name: str, uid: str, *, reason: str, message: str, key: str = "")
 class EventWriter:
     """Writes `Notice` objects as Kubernetes Events, with rate limits.
 
-    The same notice is written at most once every `repeat` seconds. `most` caps the number written per call.
+    The same notice is written at most once every ten minutes. `most` caps the number written per call.
+    `namespaces` returns those of the cluster, or None if they are not known.
     """
 
     def __init__(
@@ -93,17 +90,17 @@ class EventWriter:
         *,
         instance: str,
         clock: Clock,
-        repeat: float = 600.0,
         most: int = 40,
         on_failure: Callable[[], None] = lambda: None,
+        namespaces: Callable[[], Container[str] | None] = lambda: None,
     ) -> None:
+        self._namespaces = namespaces
         self.failed = 0
         self._on_failure = on_failure
         self.left_out = 0
         self._api = api
         self._instance = instance
         self._clock = clock
-        self._repeat = repeat
         self._most = most
         self._told: OrderedDict[str, float] = OrderedDict()
 
@@ -115,7 +112,7 @@ class EventWriter:
 
     def _due(self, notice: Notice) -> bool:
         told = self._told.get(notice.event_name)
-        return told is None or self._clock.monotonic() - told >= self._repeat
+        return told is None or self._clock.monotonic() - told >= _REPEAT
 
     def _write(self, notice: Notice) -> bool:
         path = f"/api/v1/namespaces/{notice.namespace or _NAMESPACE}/events"
@@ -142,7 +139,7 @@ class EventWriter:
         seen = self._api.request("GET", path, timeout=2.0).body
         change = {
             "count": int(seen.get("count") or 1) + 1,
-            "message": notice.published,
+            "message": self._published(notice),
             "lastTimestamp": self._stamp(),
         }
         self._api.request("PATCH", path, body=change, content_type="application/merge-patch+json", timeout=2.0)
@@ -158,7 +155,7 @@ class EventWriter:
             "metadata": {"name": notice.event_name, "namespace": notice.namespace or _NAMESPACE},
             "involvedObject": involved | ({"apiVersion": version} if version else {}),
             "reason": notice.reason,
-            "message": notice.published,
+            "message": self._published(notice),
             "type": notice.type,
             "source": {"component": COMPONENT},
             "reportingComponent": COMPONENT,
@@ -167,6 +164,10 @@ class EventWriter:
             "lastTimestamp": stamp,
             "count": 1,
         }
+
+    def _published(self, notice: Notice) -> str:
+        """Return as much of the message as the readers of the event's namespace may see."""
+        return confined_to(notice.namespace or _NAMESPACE, notice.message, self._namespaces())[:_LONGEST_MESSAGE]
 
     def _stamp(self) -> str:
         return datetime.fromtimestamp(self._clock.now(), UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

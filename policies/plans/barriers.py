@@ -78,6 +78,12 @@ class Barrier:
     enough: str
     says: str = ""
 
+    @property
+    def anonymous(self) -> str:
+        """The name of a setting, or only the kind of an object: `a PDB`."""
+        kind, _, name = self.name.partition(" ")
+        return f"a {kind}" if name else kind
+
     def __str__(self) -> str:
         return f"{self.name} {self.says or f'is {self.allowed}'}, {self.enough} would be enough"
 

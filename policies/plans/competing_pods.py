@@ -34,7 +34,7 @@ class Contest:
     @property
     def refusal(self) -> Refusal:
         """The reason to move nothing for the pod."""
-        why = f"{self.rival} is waiting too, and would take the room on {self.node} first"
+        why = f"another waiting pod would take the room on {self.node} first: {self.rival}"
         return Refusal(RIVAL, f"{self.pod}: {why}", Scope.NODE)
 
 

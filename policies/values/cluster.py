@@ -158,8 +158,9 @@ def ready_for(node: Node, now: float) -> float:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Namespace:
-    """A namespace's labels, and those of its annotations that decisions read."""
+    """A namespace's name, its labels, and those of its annotations that decisions read."""
 
+    name: str
     labels: Mapping[str, str] = field(default_factory=dict)
     annotations: Mapping[str, str] = field(default_factory=dict)
     terminating: bool = False

@@ -425,6 +425,7 @@ class ClusterWatch:
         self._assembled: tuple[object, Cluster] | None = None
         self._shared_pods: _SharedPods | None = None
         self._resolver = WorkloadResolver()
+        self._namespaces = set[str]()
         timed = self._api = TimedApi(api, self.server_time)
         pace = ReflectorTiming(clock=self._settings.clock, seed=self._settings.seed)
         made = [Reflector(timed, kind, self._notifier(kind.name), pace=pace) for kind in self._settings.kinds]
@@ -502,6 +503,11 @@ class ClusterWatch:
     def get(self, kind: str, key: str) -> Any:  # noqa: ANN401  # a value of the kind
         """Return one object, or None if it does not exist."""
         return self._reflectors[kind].get(key)
+
+    def namespaces_seen(self) -> AbstractSet[str] | None:
+        """Return the namespaces that have existed since the watch began, or None if some may be missing."""
+        reflector = self._reflectors.get(cluster.NAMESPACES)
+        return None if reflector is None or reflector.skipped or self._trouble(reflector) else self._namespaces
 
     def workload_of(self, pod: Pod) -> WorkloadRef | None:
         """Return the pod's workload, resolving its owners from the watch caches."""
@@ -593,6 +599,9 @@ class ClusterWatch:
 
     def _notifier(self, kind: str) -> Callable[[Any, Any], None]:
         def tell(before: Any, after: Any) -> None:  # noqa: ANN401  # values of the kind
+            # An object may show before its namespace does, because each kind has a watch of its own.
+            if name := getattr(after, "name" if kind == cluster.NAMESPACES else "namespace", ""):
+                self._namespaces.add(name)
             for reflector in self._dormant.pop(kind, ()):
                 self._woken.append(reflector)
                 if self._stop is not None:

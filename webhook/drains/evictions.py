@@ -84,7 +84,7 @@ class EvictionReviewer:
             self._notes.note(answer.note)
         if not answer.held:
             return {"allowed": True}
-        message = confined_to(request.namespace, answer.message)
+        message = confined_to(request.namespace, answer.message, self.watch.namespaces_seen())
         status: dict[str, Any] = {
             "code": HTTPStatus.TOO_MANY_REQUESTS.value,
             "reason": "TooManyRequests",

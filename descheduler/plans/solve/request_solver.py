@@ -287,6 +287,12 @@ class PendingExplanation:
         names = ", ".join(self.pods[:_NAMED]) + (f" and {more} more" if more > 0 else "")
         return f"{steps} would place {names}, but {'; and '.join(map(str, self.barriers))}"
 
+    @property
+    def for_event(self) -> str:
+        """The text with the kinds of barrier first, since an Event ends at the first name from another namespace."""
+        kinds = " and ".join(dict.fromkeys(barrier.anonymous for barrier in self.barriers))
+        return f"blocked by {kinds}: {self}" if kinds else str(self)
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanningResult:

@@ -121,7 +121,8 @@ def decode_namespace(raw: _Raw) -> Namespace:
     metadata = raw["metadata"]
     annotations = relevant_annotations(metadata.get("annotations"))
     terminating = bool(metadata.get("deletionTimestamp"))
-    return Namespace(labels=labels_of(metadata.get("labels")), annotations=annotations, terminating=terminating)
+    labels = labels_of(metadata.get("labels"))
+    return Namespace(name=metadata["name"], labels=labels, annotations=annotations, terminating=terminating)
 
 
 def decode_service(raw: _Raw) -> Service:

@@ -4,6 +4,7 @@ import pytest
 
 from policies.eviction.rails.order import first_plan_refusal, under_plan
 from policies.values.evictions import Landing
+from policies.values.other_namespaces import WITHHELD
 from simulator.kube.objects import timestamp
 from simulator.kube.writes import with_condition
 from tests.descheduler.cycles import refusals
@@ -154,3 +155,11 @@ def test_other_namespaces_move_on_until_a_replacement_fails_there_too():
 
     assert run(site, DAY)["two-0"] == "pods-not-starting"
     assert site.server.all("deschedulerreports")[0]["status"]["state"] == "stopped"
+    (told,) = (
+        event["message"]
+        for event in site.server.all("events", "shop")
+        if event["message"].startswith("not evicted (pods-not-starting)")
+    )
+    assert told.endswith(f"did not start in Deployment shop/one, Deployment {WITHHELD}")
+    to_default = " ".join(event["message"] for event in site.server.all("events", "default"))
+    assert f"Deployment default/api, Deployment {WITHHELD}" in to_default  # although shop/one failed last

@@ -5,6 +5,8 @@ import pytest
 from policies.placement.filter import TEXTS
 from policies.values.other_namespaces import WITHHELD, confined_to
 
+KNOWN = {"shop", "lab", "2024", "shop-eu", "my-shop"}
+
 
 @pytest.mark.parametrize(
     ("shown", "withheld"),
@@ -15,6 +17,8 @@ from policies.values.other_namespaces import WITHHELD, confined_to
         ("makes room on n1 for ", "lab/model-0, and fits on n2"),
         ("the surge of ", "lab/model-0 ended: model-1 is not Ready; ResourceQuota gpus has no room"),
         ("no plan places it: ", "2 moves would place shop/a, lab/b, but PDB shop/db allows 0"),
+        ("no start in Deployment shop/one, Deployment ", "lab/cart (eviction.maxFailedWorkloads is 1)"),
+        ("no start: ", "shop/one waits for 2/3 replicas of lab/cart"),
         ("timed out: ", "(2024/7-zip) is not bound"),
         ("timed out: ", "shop-eu/web-0 is not bound"),
         ("timed out: ", "my-shop/web-0 is not bound"),
@@ -25,8 +29,26 @@ from policies.values.other_namespaces import WITHHELD, confined_to
         ("the newest policy was rejected: ", "objectives.latency.lab/model: expected a latency"),
     ],
 )
-def test_a_text_ends_before_another_namespace_and_its_figures(shown, withheld):
-    assert confined_to("shop", shown + withheld) == shown + WITHHELD
+@pytest.mark.parametrize("known", [None, KNOWN])
+def test_a_text_ends_before_another_namespace_and_its_figures(shown, withheld, known):
+    assert confined_to("shop", shown + withheld, known) == shown + WITHHELD
+
+
+@pytest.mark.parametrize("text", ["label team/owner is required", 'failed to pull image "myorg/app:1.2"'])
+def test_a_word_that_is_no_namespace_stays_unless_the_namespaces_are_unknown(text):
+    assert confined_to("shop", text, KNOWN) == text
+    assert confined_to("shop", f"{text}; lab/model uses 3 cores", KNOWN) == f"{text}; {WITHHELD}"
+    assert confined_to("shop", text).endswith(WITHHELD)
+
+
+def test_a_list_keeps_the_teams_own_objects_wherever_they_stand():
+    text = "no start in Deployment lab/cart, Deployment shop/one, Job my-shop/a, Job shop/two and 2 more"
+
+    assert confined_to("shop", text) == f"no start in Deployment shop/one, Job shop/two, Deployment {WITHHELD}"
+
+
+def test_a_namespace_that_an_error_calls_one_need_not_be_known():
+    assert confined_to("shop", "404: GET /api/v1/namespaces/gone/pods/a", KNOWN).endswith(WITHHELD)
 
 
 @pytest.mark.parametrize(

@@ -5,11 +5,13 @@ import re
 import pytest
 from prometheus_client import generate_latest
 
+from bayplan.plan.abort import request_plan_abort
 from policies.values.other_namespaces import WITHHELD
 from policies.values.pods import LATENCY, NO_EVICT
 from simulator.cluster import budget, deployment, service
 from simulator.kube.objects import kind_named
 from simulator.loads import Profile
+from simulator.services import OWN
 from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
 from tests.scenarios.settings import LAYOUTS
 
@@ -106,7 +108,21 @@ def test_a_waiting_pod_is_not_told_whose_pdb_is_in_the_way(teams):
     teams.add("shop/checkout", None, cpu=6)
 
     assert teams.until(lambda: teams.told("shop", "NoPlan"), 120)
+    assert teams.told("shop", "NoPlan") == f"no plan places it: blocked by a PDB: {WITHHELD}"
     assert "lab/forecast" in teams.server.all("deschedulerreports")[0]["status"]["noPlan"]["reason"]
+
+
+def test_a_word_with_a_slash_is_not_taken_for_a_namespace(teams):
+    teams.scatter()
+    teams.cluster.kubelets.start_after = 60
+    teams.start()
+    teams.add("shop/checkout", None, cpu=6)
+    assert teams.until(teams.records, 120), teams.refusals
+
+    request_plan_abort(teams.server, OWN, name=None, reason="myorg/app:1.2 is broken; ask lab/forecast")
+
+    assert teams.until(lambda: teams.told("shop", "PlanAborted"), 120)
+    assert teams.told("shop", "PlanAborted").endswith(f"myorg/app:1.2 is broken; ask {WITHHELD}")
 
 
 def test_an_observed_plan_names_no_unlisted_namespace(teams):

@@ -78,13 +78,14 @@ def test_events_take_little_of_the_holds_time(new_site, takes, tried):
 
 def test_no_answer_to_an_eviction_names_anything_of_another_namespace(new_site):
     site = new_site().add().start(leader=False)
+    site.server.put({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "lab"}})
     drain = site.drain()
     site.run(1)
     path = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}/evictionholds/{site.hold().pod_uid}"
-    patch = {"status": {"message": "it waits for lab/secret"}}
+    patch = {"status": {"message": "label team/owner is required; it waits for lab/secret"}}
     site.server.request("PATCH", path, body=patch, content_type="application/merge-patch+json")
     site.run(6)
-    assert "it waits for [withheld" in drain.refusals[-1]
+    assert "label team/owner is required; it waits for [withheld" in drain.refusals[-1]
     assert "secret" not in drain.refusals[-1]
 
 

@@ -185,7 +185,8 @@ def test_nothing_starts_if_a_pod_out_of_scope_would_take_the_room():
         shop.start(scope=SHIPPED["scope"] | {"namespaces": {"include": ["shop"]}})
 
         assert shop.until(lambda: WITHHELD in shop.why_none(), 90), shop.why_none()
-        assert "would take the room on n1 first" in str(shop.server.all("deschedulerreports"))
+        assert f"another waiting pod would take the room on n1 first: {WITHHELD}" in shop.why_none()
+        assert "on n1 first: other/rival" in str(shop.server.all("deschedulerreports"))
         assert not shop.plans()
 
 

@@ -205,3 +205,25 @@ def test_failing_listener_is_reported_and_started_again(watching: Watching) -> N
     eventually(lambda: watch.synced)
     eventually(lambda: health.tasks()["watch nodes"].restarts == 1)
     eventually(lambda: health.tasks()["watch nodes"].state is TaskState.RUNNING)
+
+
+def test_namespaces_are_remembered_after_their_deletion(api: ApiServer, watching: Watching) -> None:
+    api.put({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "lab"}})
+    watch = watching()
+    eventually(lambda: watch.synced)
+
+    api.request("DELETE", "/api/v1/namespaces/lab")
+    eventually(lambda: watch.get(cluster.NAMESPACES, "lab") is None)
+
+    assert watch.namespaces_seen() >= {"lab", "shop"}
+
+
+def test_namespaces_are_unknown_before_their_list_and_once_it_is_stale(api: ApiServer) -> None:
+    watch = ClusterWatch(NonBlockingApi(api, "watch"), settings=WatchSettings(clock=api.clock))
+    assert watch.namespaces_seen() is None
+
+    watch.step(threading.Event())
+    assert "shop" in watch.namespaces_seen()
+
+    api.clock.advance(151)
+    assert watch.namespaces_seen() is None

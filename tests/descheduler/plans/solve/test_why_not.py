@@ -94,6 +94,7 @@ def test_a_budget_is_named_and_what_forbids_nothing_is_not() -> None:
         "2 moves would place default/big, but PDB default/web allows 1 disruption, 2 would be enough; and "
         "plan.eviction.victimsPerWorkload is 1, 2 would be enough"
     )
+    assert verdict.for_event == f"blocked by a PDB and plan.eviction.victimsPerWorkload: {verdict}"
 
 
 def test_where_the_room_is_missing_no_limit_is_blamed() -> None:
@@ -139,7 +140,7 @@ def test_absence_of_a_plan_is_told_in_status_event_and_log(caplog: pytest.LogCap
         result = process.attempt()
 
     assert (result.outcome, result.detail) == ("nothing-better", why)
-    assert site.events("NoPlan") == [f"no plan places it: {why}"]
+    assert site.events("NoPlan") == [f"no plan places it: blocked by plan.eviction.victimsPerWorkload: {why}"]
     (report,) = site.server.all("deschedulerreports")
     assert report["status"]["noPlan"]["reason"] == why
     assert f"plan attempt: nothing-better: {why}" in caplog.text
