@@ -108,7 +108,9 @@ def test_a_waiting_pod_is_not_told_whose_pdb_is_in_the_way(teams):
     teams.add("shop/checkout", None, cpu=6)
 
     assert teams.until(lambda: teams.told("shop", "NoPlan"), 120)
-    assert teams.told("shop", "NoPlan") == f"no plan places it: blocked by a PDB: {WITHHELD}"
+    only_surges = teams.layout == LAYOUTS["webhook"]  # there the pod may not be evicted, whatever its PDB allows
+    cause = "only if its replacement can start first on another node);" if only_surges else "blocked by a PDB:"
+    assert teams.told("shop", "NoPlan").endswith(f"{cause} {WITHHELD}")
     assert "lab/forecast" in teams.server.all("deschedulerreports")[0]["status"]["noPlan"]["reason"]
 
 
