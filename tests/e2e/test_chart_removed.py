@@ -242,7 +242,12 @@ def test_right_to_evict_for_drains_takes_a_second_upgrade(release, lists, places
     with pytest.raises(RuntimeError, match=f"right to evict pods in {places}\\. .* in a second upgrade"):
         release.plan("", "--reuse-values")
     shortened = release.upgrade(sets.rpartition("drains.enforce")[0].removesuffix("policy.").rstrip(","))
-    assert granted([*release.plan(sets).values()]) != granted([*shortened.values()])
+    assert drained_in(shortened) == [] != drained_in(release.plan(sets))
+
+
+def drained_in(objects):
+    variables = objects["ValidatingAdmissionPolicy", None, "bayplan-reach"]["spec"]["variables"]
+    return next(json.loads(one["expression"]) for one in variables if one["name"] == "drained")
 
 
 @pytest.mark.parametrize(
