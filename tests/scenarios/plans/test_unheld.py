@@ -262,7 +262,9 @@ def test_a_plan_that_fails_without_its_keeper_says_so():
         shop.server.put(deployment("waiting", namespace="other", replicas=1, cores=5))
         shop.start(scope=SHIPPED["scope"] | {"namespaces": {"include": ["shop"]}}, plan={"keeper": True})
 
-        assert "n1 first; the keeper on n1 could not be created" in shop.until_ended().reason
+        reason = shop.until_ended().reason
+        assert "would take the room on n1 first: other/waiting" in reason
+        assert "; the keeper on n1 could not be created" in reason
 
 
 def test_a_new_leader_ends_the_keepers_of_its_predecessor():
