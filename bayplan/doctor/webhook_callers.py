@@ -18,7 +18,7 @@ _API_SERVERS: Final = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslic
 def check_callers(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
     """Report a webhook that some API servers may not call."""
     value = f"{_SECTIONS[service]}.allowFrom"
-    for container in (one for one in installation.containers if one.service == service):
+    for container in (found for found in installation.containers if found.service == service):
         with suppress(Forbidden):  # advice must not change the exit code for a user with few rights
             if (peers := _peers(installation, container)) and (omitted := _left_out(peers, _api_servers(installation))):
                 yield warning(

@@ -145,8 +145,8 @@ class RemovalWatcher:
             _LOG.warning("failed to read the descheduler's own Deployment, so its watch decides: %s", error)
             namespaces = [*filter(None, [self._watch.get(NAMESPACES, namespace)])]
             deployments = [*filter(None, [self._watch.get(DEPLOYMENTS, f"{namespace}/{listing.LEADER}")])]
-        wants_pods = any(one.workload.wanted and not one.terminating for one in deployments)
-        return wants_pods and not any(one.terminating for one in namespaces)
+        wants_pods = any(owner.workload.wanted and not owner.terminating for owner in deployments)
+        return wants_pods and not any(own.terminating for own in namespaces)
 
     def shut_down(self) -> None:
         """Unless a successor is expected, give back every pod and let the held evictions pass."""

@@ -90,7 +90,8 @@ def _note_retry(
     request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, surroundings: Surroundings
 ) -> EvictionHold | None:
     """Return what a retry adds to a hold, whatever the answer. Of several grace periods, the longest counts."""
-    noted, asked = (pod.grace_seconds if one is None else one for one in (hold.grace_seconds, request.grace_seconds))
+    noted = pod.grace_seconds if hold.grace_seconds is None else hold.grace_seconds
+    asked = pod.grace_seconds if request.grace_seconds is None else request.grace_seconds
     if asked > noted:
         return replace(hold, grace_seconds=int(asked), retried_at=context.now)
     if hold.holding and not hold.stranded and (workload := _find_stranded(pod, None, context, surroundings)):
