@@ -30,6 +30,6 @@ class PodTemplate:
     claims: tuple[str, ...] = ()
     device_claims: tuple[DeviceClaim, ...] = ()
     probed: bool = False
-    may_serve_unprobed: bool = False  # its first container, or one with a port, has no probe; perhaps a sidecar has
+    may_serve_unprobed: bool = False  # despite `probed`, its first container or one with a port has no probe
     empty_dirs: tuple[str, ...] | None = None
     job: JobState | None = None  # if the controller is a Job

@@ -117,7 +117,7 @@ def encode_template(template: PodTemplate) -> Raw:
     spec = _pod_spec(pod)
     spec["volumes"] += ({"name": name, "emptyDir": {}} for name in template.empty_dirs or ())
     if template.probed:
-        spec["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 8080}}
+        spec["containers"][-1 if template.may_serve_unprobed else 0]["readinessProbe"] = {"tcpSocket": {"port": 8080}}
     return {"metadata": {"labels": dict(template.labels)}, "spec": spec}
 
 

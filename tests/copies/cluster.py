@@ -89,6 +89,7 @@ PARTS = RequestParts(
         ContainerRequests("proxy", make_resources(cpu=50)),
         ContainerRequests("migrate", make_resources(cpu=300), ends=True),
         ContainerRequests("main", make_resources(cpu=100)),
+        ContainerRequests("exporter", make_resources(cpu=10)),
     ),
     pod_level=make_resources(memory=GIB),
     overhead=make_resources(cpu=10),
@@ -181,7 +182,7 @@ WORKLOADS = {
     "vetoed": {"annotations": {marks.NO_EVICT: "true"}},
     "fronted": {"gateway": "Sablier"},
 }
-TEMPLATES = {"unprobed": {"probed": False}, "edited": {"node": "n2"}}
+TEMPLATES = {"unprobed": {"probed": False}, "edited": {"node": "n2"}, "composite": {"may_serve_unprobed": True}}
 NODES = {
     "n2": {"taints": (Taint("level", "3", "NoSchedule"),)},
     "n3": {

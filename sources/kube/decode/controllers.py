@@ -97,13 +97,14 @@ def decode_template(
         claims=tuple(claim["claimName"] for claim in claims if claim),
         device_claims=decode_device_claims(spec, _EMPTY) if "resourceClaims" in spec else (),
         probed=bool(spec.get("readinessGates")) or any(map(_has_probe, spec["containers"])),
-        may_serve_unprobed=not spec.get("readinessGates") and not all(map(_has_probe, _serving(spec["containers"]))),
+        may_serve_unprobed=not spec.get("readinessGates") and _is_partly_probed(spec["containers"]),
         empty_dirs=tuple(intern_text(volume["name"]) for volume in spec.get("volumes") or () if "emptyDir" in volume),
     )
 
 
-def _serving(containers: list[_Raw]) -> list[_Raw]:
-    return [*containers[:1], *(container for container in containers[1:] if container.get("ports"))]
+def _is_partly_probed(containers: list[_Raw]) -> bool:
+    serving = [*containers[:1], *(container for container in containers[1:] if container.get("ports"))]
+    return any(map(_has_probe, containers)) and not all(map(_has_probe, serving))
 
 
 def _has_probe(container: _Raw) -> bool:
