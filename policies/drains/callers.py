@@ -1,7 +1,7 @@
 """Tells which callers of the Eviction API are known to wait. Only their evictions are delayed.
 
-No request says whether its caller retries, and two tools can send the same bytes. So an unknown caller is never
-refused: a script or a playbook would fail.
+No request says whether its caller retries, and two tools can send the same bytes. So an unknown caller is refused
+only where a PDB would refuse it too. Otherwise a script or a playbook would fail.
 """
 
 from collections.abc import Iterable
