@@ -113,8 +113,14 @@ class Installation(RecommendedShop):
     def drain_answers(self):
         """Drain the node of `web` for half a minute, and return whether each eviction is allowed."""
         pod = self.pods("web")[0]
-        self.edit(pod["spec"]["nodeName"], spec={"unschedulable": True})
-        eviction = {"namespace": "shop", "name": pod["metadata"]["name"], "userInfo": {"username": "admin"}}
+        cordon = {"manager": "kubectl", "fieldsV1": {"f:spec": {"f:unschedulable": {}}}}
+        self.edit(pod["spec"]["nodeName"], metadata={"managedFields": [cordon]}, spec={"unschedulable": True})
+        eviction = {
+            "namespace": "shop",
+            "name": pod["metadata"]["name"],
+            "userInfo": {"username": "admin"},
+            "object": {"deleteOptions": {}},
+        }
         allowed = []
         for _ in range(5):
             self.wait(6)
