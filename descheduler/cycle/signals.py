@@ -447,7 +447,7 @@ class CycleSignals:
         return replace(state, analysis=replace(state.analysis, past_cpu=past), troubles=troubles)
 
     def _with_pod_pressure(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Add who waits for a CPU on the nodes that are short of it."""
+        """Add how long the pods that may be short of CPU wait for one."""
         if state.analysis is None or not (pods := pods_to_check_for_pressure(state.analysis)):
             return state
         reader = self._open_reader(loaded, traced_pods(pods, state))

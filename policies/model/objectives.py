@@ -11,7 +11,7 @@ from policies.model.fields import Matchers, Matching, Name, Remark, Section, sho
 
 RANGES: Final = (60.0, 150.0, 300.0)  # seconds; a pod goes by the shortest that holds enough requests and scrapes
 AVERAGED_OVER: Final = 30.0  # seconds; short, since each sample covers a whole range
-_MOST_PRESSURE: Final = 0.1  # share of time spent waiting for a CPU; by then, the p99 of real servers had doubled
+MOST_PRESSURE: Final = 0.1  # share of time spent waiting for a CPU; by then, the p99 of real servers had doubled
 _SENSITIVE: Final = "sensitive"
 _PERCENTILES: Final = (50.0, 75.0, 90.0, 95.0, 98.0, 99.0, 99.5, 99.9)  # few, because each in use costs a query
 _ALL: Final = "*"
@@ -47,7 +47,7 @@ class LatencyGoal(NamedTuple):
     @property
     def limit(self) -> float:
         """The highest acceptable value of the indicator."""
-        return self.at_most or _MOST_PRESSURE
+        return self.at_most or MOST_PRESSURE
 
     def __str__(self) -> str:
         """Return the line in its usual spelling."""

@@ -69,7 +69,7 @@ class SignalAnalysis:
     `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` and
     `pod_memory_failure` say why these queries failed; a cluster that lacks the series has no failure.
     `past_memory_failure` concerns only the nodes that are short of memory.
-    `pod_pressure` is the CPU pressure of the pods on nodes that are short of CPU, where the source has it.
+    `pod_pressure` is the CPU pressure of the pods in `pods_to_check_for_pressure`, where the source has it.
     """
 
     cluster: Cluster

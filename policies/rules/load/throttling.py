@@ -22,7 +22,7 @@ import numpy as np
 from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.cpu_waits import AT_LIMIT
 from policies.buoyancy.saturation import Anchors, below
-from policies.rules.analysis import SignalAnalysis, buoyancy_trigger
+from policies.rules.analysis import SignalAnalysis, buoyancy_trigger, lasting_misses
 from policies.values.formatting import format_quantity, format_share
 from policies.values.pods import Pod, lowest_cpu_limit
 from policies.values.resources import CPU, MEMORY
@@ -43,18 +43,29 @@ def describe_throttling(analysis: SignalAnalysis, pod: Pod) -> str | None:
 
 
 def pods_to_check_for_pressure(analysis: SignalAnalysis) -> list[Pod]:
-    """Return the pods of the nodes that may give one for CPU. Their own pressure shows which of them wait."""
+    """Return the pods whose own pressure matters: those that miss an objective, and all on nodes short of CPU."""
     if not measures_cores(analysis) or analysis.policy.signals.resources[CPU].pressure is None:
         return []
     contention = analysis.contention
     nodes = (node for node in contention.oversubscribed if contention.contested_on(node) == CPU)
-    return [pod for node in nodes if node not in analysis.passed_over for pod in analysis.bound_pods.on(node)]
+    crowded = (pod for node in nodes if node not in analysis.passed_over for pod in analysis.bound_pods.on(node))
+    return [*crowded, *lasting_misses(analysis)]
 
 
 def pressure_of(analysis: SignalAnalysis, pod: Pod) -> float | None:
     """Return a pod's mean pressure during the debounce, or None if that is not known."""
     recent = _recent(analysis, analysis.pod_pressure, pod)
     return float(np.nanmean(recent)) if _own_pressure(analysis, pod) else None
+
+
+def newest_pressure(analysis: SignalAnalysis, pod: Pod) -> float | None:
+    """Return a pod's pressure in the last rate window, or None if that is not known."""
+    return _recent(analysis, analysis.pod_pressure, pod).item(-1) if _own_pressure(analysis, pod) else None
+
+
+def newest_cores(analysis: SignalAnalysis, pod: Pod) -> float:
+    """Return the cores that a pod uses, or NaN if that is not known."""
+    return _cores(analysis, pod)[0]
 
 
 def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
@@ -105,12 +116,17 @@ def _own_pressure(analysis: SignalAnalysis, pod: Pod) -> float:
 
 
 def _throttled_share(analysis: SignalAnalysis, pod: Pod) -> float:
+    """Return the share of time for which a pod's limit may have stopped it: its pressure, if that is known."""
+    return _own_pressure(analysis, pod) or most_throttled_share(analysis, pod)
+
+
+def most_throttled_share(analysis: SignalAnalysis, pod: Pod) -> float:
     """Return the longest share of time for which a pod's limit may have stopped it.
 
     It has used its whole quota in each period in which it was throttled, so its usage bounds that share.
     """
-    if own := _own_pressure(analysis, pod):
-        return own
+    if not lowest_cpu_limit(pod):
+        return 0.0
     if describe_unknown_use(analysis, pod):
         return 1.0
     return min(1.0, float(np.nan_to_num(_cores(analysis, pod)[1])) * 1000 / lowest_cpu_limit(pod))
