@@ -56,7 +56,7 @@ from policies.eviction.swaps import stuck_proposals
 from policies.explain.situation import find_overloads
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.rules.analysis import overloaded_nodes
+from policies.rules.analysis import SignalAnalysis, overloaded_nodes
 from policies.rules.slo.replicas import cpu_use
 from policies.scope import uses_enrolment
 from policies.values.cluster import Cluster
@@ -111,7 +111,7 @@ class Cycle:
         self._right = EvictionRight(deps.api, deps.clock)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
         self._slo_pace = SloSearchPace()
-        self._unlisted_slo_pace = SloSearchPace()
+        self._unlisted_slo_pace = SloSearchPace(for_unlisted=True)
         self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceLearner(deps.reporter)
         self._totals = TotalsCounter(deps)
@@ -179,8 +179,6 @@ class Cycle:
                 deps.controls.probe_webhook(cluster, policy)
             controls = deps.controls.read(policy)
 
-        # A search for the cause of missed SLOs takes many queries, so not every cycle makes one.
-        examines_misses = not policy.protects_services or self._slo_pace.are_due(loaded, cluster.now)
         # What was stuck under one policy may be able to move under the next.
         if self._stuck is None or self._stuck.policy_hash != loaded.hash:
             self._stuck = StuckNodes(loaded.hash) if policy.skips_stuck_nodes else None
@@ -189,11 +187,19 @@ class Cycle:
             known_ledger,
             loaded,
             age=deps.clock.monotonic() - snapshot_taken,
-            misses=examines_misses,
-            unlisted_misses=not policy.observes_others or self._unlisted_slo_pace.are_due(loaded, cluster.now),
+            pace=partial(self._pace_misses, loaded=loaded),
             pass_over=lambda early_state: self._pass_over(replace(early_state, controls=controls)),
         )
         return replace(state, controls=controls, lookups=self.moves.surge_runner)
+
+    def _pace_misses(self, seen: SignalAnalysis, loaded: LoadedPolicy) -> SignalAnalysis:
+        """A search for the cause of missed SLOs takes many queries, so not every cycle makes one."""
+        policy = loaded.policy
+        return replace(
+            seen,
+            examines_misses=not policy.protects_services or self._slo_pace.are_due(seen, loaded),
+            examines_unlisted_misses=not policy.observes_others or self._unlisted_slo_pace.are_due(seen, loaded),
+        )
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""

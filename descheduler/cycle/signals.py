@@ -40,6 +40,7 @@ from policies.eviction.verdict.intents import intent_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
 from policies.rules.analysis import (
+    SignalAnalysis,
     build_candidate,
     memory_sources,
     past_memory_failure,
@@ -146,21 +147,20 @@ class CycleSignals:
         finally:
             self._lock.release()
 
-    def evaluate(  # noqa: PLR0913  # half are optional
+    def evaluate(
         self,
         cluster: Cluster,
         ledger: Ledger,
         loaded: LoadedPolicy,
         *,
         age: float = 0.0,
-        misses: bool = True,
-        unlisted_misses: bool = True,
+        pace: Callable[[SignalAnalysis], SignalAnalysis] | None = None,
         pass_over: Callable[[CycleState], CycleState] | None = None,
     ) -> CycleState:
         """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago.
 
-        Without `misses`, no pod is queried or proposed for a missed objective; `unlisted_misses` says the same of the
-        namespaces outside `enforce`. `pass_over` marks the overloaded nodes whose pods need no query.
+        `pace` marks whether pods are queried and proposed for missed objectives. `pass_over` marks the overloaded
+        nodes whose pods need no query.
         """
         policy = loaded.policy
         self._all_nodes = cluster.nodes
@@ -177,9 +177,8 @@ class CycleSignals:
             state = evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
 
         # Querying pods is expensive, so leave out those that cannot move in this cycle.
-        if not (misses and unlisted_misses) and state.analysis is not None:
-            paced = replace(state.analysis, examines_misses=misses, examines_unlisted_misses=unlisted_misses)
-            state = replace(state, analysis=paced)
+        if pace is not None and state.analysis is not None:
+            state = replace(state, analysis=pace(state.analysis))
         if pass_over is not None and self._scoped:
             with self._timed("decide"):
                 state = pass_over(state)
@@ -196,6 +195,9 @@ class CycleSignals:
         with self._timed("evaluate"):
             state = self._analyse_pod_use(state, pod_use, loaded)
         state = self._with_pod_pressure(state, loaded)
+        if policy.learns_tolerances:
+            with self._timed("evaluate"):
+                state = self._learn(state)
 
         # metrics-server has no past to ask for later, so workers are sampled in every cycle.
         if policy.signals.source == "metrics-server":
@@ -220,11 +222,10 @@ class CycleSignals:
         return replace(state, samples=Samples(failure=outage, overloading=overloading))
 
     def _analyse_pod_use(self, state: CycleState, pod_use: Mapping[str, Grid], loaded: LoadedPolicy) -> CycleState:
-        """Add the pods' use to the analysis, list the top users for the report, and learn what services tolerate."""
+        """Add the pods' use to the analysis, and list the top users for the report."""
         analysed = state.with_pod_use(pod_use)
         top_users = tuple(self._top_users(state, pod_use, loaded))
-        analysed = replace(analysed, top_users=top_users)
-        return self._learn(analysed) if loaded.policy.learns_tolerances else analysed
+        return replace(analysed, top_users=top_users)
 
     def with_recent_cpu(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Add the recent CPU usage of all workers, since any might be chosen."""

@@ -9,6 +9,7 @@ from typing import Final
 from descheduler.cycle.state import CycleState
 from descheduler.reporting.reporter import Reporter
 from policies.model.signals import Signals
+from policies.rules.slo.first_misses import with_first_misses
 from policies.rules.slo.learning import learn
 from policies.rules.slo.replicas import cpu_use
 from policies.values.resources import CPU
@@ -56,12 +57,17 @@ class ToleranceLearner:
             # The policy has changed the scale of CPU use, so every limit would mean another load.
             self._known = NO_TOLERANCES
             self._earlier_use.clear()
-        if is_look_due(signals, last=self._known.at, now=now) and state.mixed is None:
-            self._known = replace(learn(self._known, seen, earlier_use=self._earlier_use), cpu_anchors=anchors)
-            self._earlier_use.append(cpu_use(seen.saturation))
-            if self.annotation is not None:
+        if state.mixed is None:
+            before = self._known
+            earlier_use = [*self._earlier_use]
+            if is_look_due(signals, last=before.at, now=now):
+                self._known = replace(learn(before, seen, earlier_use=earlier_use), cpu_anchors=anchors)
+                self._earlier_use.append(cpu_use(seen.saturation))
+            self._known = with_first_misses(self._known, seen, earlier_use=earlier_use)
+            if self._known is not before and self.annotation is not None:
                 # A CronJob's next run compares the use. A loop remembers it, and keeps the report small.
-                self.annotation = encode_tolerances(self._known, self._earlier_use[-1] if is_first else None)
+                use = self._earlier_use[-1] if is_first and self._earlier_use else None
+                self.annotation = encode_tolerances(self._known, use)
         return replace(state, analysis=replace(seen, tolerances=self._known))
 
     def _read_stored(self, *, use_since: float) -> None:

@@ -5,7 +5,7 @@ line. docs/design/load.md explains the method.
 
 A service that is far within its objective at 25% use starts with a limit of 70%. A service that misses alike on busy
 and quiet nodes has no limit, and moves nothing. One that is about at its objective everywhere tolerates the busiest
-node that it was seen on.
+node that it was seen on. One that has only missed is taken to do well on a much quieter node, however slow it is.
 """
 
 import math
@@ -28,7 +28,9 @@ _STEEPEST: Final = 3.0  # measured for nginx with far too low CPU requests
 _WIDE: Final = 0.15  # of use; samples this far apart show a slope
 _FLAT: Final = 0.25  # a slope; from 30 to 70% of use, latency grows by a quarter
 _FULL: Final = 0.97
-_QUIETEST: Final = 0.2  # a service that needs a quieter node is not slowed by its neighbours
+_QUIETEST: Final = 0.2  # no limit is extrapolated to below it
+_MUCH_QUIETER: Final = 0.25  # of a node; from 65% on, that halves the latency at the usual slope
+_IDLE: Final = 0.1  # no node is much quieter than this
 # These multiples of the objective bound what one sample can say.
 _FASTEST: Final = 0.25
 _SLOWEST: Final = 20.0
@@ -66,15 +68,29 @@ def tolerated_use(curve: Iterable[CurvePoint]) -> float | None:
     first = points[0]
     last = points[-1]
     if last.log_ratio <= 0:
-        return _crossing(last, _slope_beyond(points))
+        limit = _crossing(last, _slope_beyond(points))
+        return limit if limit >= _QUIETEST else None
     is_wide = last.use - first.use >= _WIDE
+    is_flat = is_wide and _slope(first, last) < _FLAT
     if first.log_ratio <= 0:
-        if is_wide and _slope(first, last) < _FLAT:
+        if is_flat:
             # The service is about at its objective on any node, so noise alone would choose the crossing.
             return round(min(last.use, _FULL), 3)
         well, missing = next(pair for pair in pairwise(points) if pair[1].log_ratio > 0)
-        return _crossing(well, _slope(well, missing))
-    return _crossing(first, min(_STEEPEST, _slope(first, last)) if is_wide else _USUAL_SLOPE)
+        return max(_QUIETEST, _crossing(well, _slope(well, missing)))
+
+    # The service has only missed. The further a line reaches beyond the samples, the less it says.
+    guess = _crossing(first, min(_STEEPEST, _slope(first, last)) if is_wide else _USUAL_SLOPE)
+    lowest = None if is_flat else much_quieter_than(first.use)
+    if lowest is not None and lowest > guess:
+        return lowest
+    return guess if guess >= _QUIETEST else lowest
+
+
+def much_quieter_than(use: float) -> float | None:
+    """Return the use up to which a node is worth a trial for a pod that misses at this one; None if none can be."""
+    quieter = round(min(use, _FULL) - _MUCH_QUIETER, 3)
+    return quieter if quieter >= _IDLE else None
 
 
 def observed_limit(service: Service | None) -> float:
@@ -136,7 +152,7 @@ def _slope(low: CurvePoint, high: CurvePoint) -> float:
     return (high.log_ratio - low.log_ratio) / max(1e-6, _stretched(high.use) - _stretched(low.use))
 
 
-def _crossing(point: CurvePoint, slope: float) -> float | None:
-    """Return the use at which a line through a point meets the objective."""
-    stretched = _stretched(point.use) - point.log_ratio / slope if slope > 0 else -math.inf
-    return round(1.0 - math.exp(-stretched), 3) if stretched >= _stretched(_QUIETEST) else None
+def _crossing(point: CurvePoint, slope: float) -> float:
+    """Return the use at which a line through a point meets the objective, or 0 if no use is low enough."""
+    stretched = _stretched(point.use) - point.log_ratio / slope if slope > 0 else 0.0
+    return round(1.0 - math.exp(-max(0.0, stretched)), 3)

@@ -89,6 +89,13 @@ def _nodes_by_kind_and_uid(pods: Collection[Pod]) -> dict[str, dict[str, str]]:
     return found
 
 
+def limit_of(candidate: Candidate, forecast: ClusterForecast) -> float:
+    """Return the CPU use up to which a node suits a pod that moves. A trial brings a limit of its own."""
+    if candidate.is_trial and not candidate.sufferers and candidate.tolerated_use is not None:
+        return candidate.tolerated_use
+    return forecast.context.own_limit(candidate.pod)
+
+
 def expected_cpu_use(forecast: ClusterForecast) -> Floats:
     """Return each node's CPU use without pressure, after the moves that are chosen or in flight; NaN if unknown."""
 
@@ -126,7 +133,7 @@ class MissCosts:
         """Return a pod's limit where it runs. One that misses there for another reason than load is over any."""
         if candidate.for_services and candidate.tolerated_use is None:
             return -math.inf
-        return self.forecast.context.own_limit(candidate.pod)
+        return limit_of(candidate, self.forecast)
 
     def added(self, candidate: Candidate, use: Floats) -> Floats:
         """Return how far the cost on each node rises with a pod, its own included."""
@@ -144,7 +151,7 @@ class MissCosts:
         return float(self._own_cost(candidate, after) + rise.sum())
 
     def _own_cost(self, candidate: Candidate, load: Floats) -> Floats | float:
-        limit = self.forecast.context.own_limit(candidate.pod)
+        limit = limit_of(candidate, self.forecast)
         return self._cost(load, limit) if limit < math.inf else 0.0
 
     @cached_property

@@ -6,7 +6,7 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.slo_effects import expected_cpu_use, residents_of
+from policies.eviction.slo_effects import expected_cpu_use, limit_of, residents_of
 from policies.eviction.verdict.intents import NO_HEADROOM, Intent
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask
@@ -67,7 +67,7 @@ def check_tolerated(
 
 def _own_limit(candidate: Candidate, forecast: ClusterForecast) -> float:
     """Return the use up to which a pod is well or, unless the move is its own cure, at least no worse off than now."""
-    limit = forecast.context.own_limit(candidate.pod)
+    limit = limit_of(candidate, forecast)
     source = forecast.occupancy.rows.row.get(candidate.node)
     if source is None or (candidate.for_services and not candidate.sufferers):
         return limit

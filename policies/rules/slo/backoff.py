@@ -73,21 +73,25 @@ def _check_trial(candidate: Candidate, moves: Sequence[EvictionRecord], *, now: 
     last = next((move for move in moves if move.is_trial or move.is_second_try), None)
     if last is None or _has_helped(last, candidate):
         return None
+    tried = "was moved away as a trial" if last.sufferers else "has tried another node"
     return Refusal(
         MOVED_IN_VAIN,
-        f"{last.pod} has tried another node already, and that did not show that the node is the cause; "
+        f"{last.pod} {tried} already, and that did not show that the node is the cause; "
         f"the next trial is in {format_duration(last.at + _DAY - now)}",
     )
 
 
 def _has_helped(trial: EvictionRecord, candidate: Candidate) -> bool:
-    """Return whether a trial has ended a miss by more than chance would: a miss by noise also ends after a move."""
-    slack_after = trial.verification.after.get("slack", -math.inf)
-    if slack_after < 0:
+    """Return whether a trial has helped by more than chance would: a miss by noise also ends after a move."""
+    if (slack_after := trial.verification.after.get("slack")) is None:
         return False
+    faster_by = log_ratio(trial.slack or 0.0) - log_ratio(slack_after)
+    if trial.sufferers and trial.node == candidate.node:
+        # It may take several neighbours to make the trial.
+        return trial.outstanding is not None or faster_by > _FASTER
     # The candidate was on the same slow node, and it still misses.
     stayed_behind = candidate.tolerated_use is None and trial.node == candidate.node
-    return stayed_behind or log_ratio(slack_after) < log_ratio(trial.slack or 0.0) - _FAR_FASTER
+    return (stayed_behind and slack_after >= 0) or faster_by > _FAR_FASTER
 
 
 def _was_refilled(move: EvictionRecord, candidate: Candidate) -> bool:

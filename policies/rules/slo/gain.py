@@ -13,6 +13,10 @@ import numpy as np
 from policies.buoyancy.expected_overload import RiskModel
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import NOT_WORTH_MOVING, OverloadGain
+from policies.eviction.rails.history import IN_FLIGHT
+from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration
+from policies.eviction.verdict.intents import NO_DESTINATION
+from policies.eviction.verdict.judging import judge
 from policies.rules.slo.backoff import check_attempts
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.resources import CPU
@@ -31,16 +35,22 @@ def cure_model(usual: RiskModel, *, price: float, pods_per_node: float) -> RiskM
 
 @dataclass(frozen=True, eq=False)
 class CureGain(OverloadGain):
-    """`trials` has the keys of the services of which no replica is well."""
+    """`trials` has the keys of the services of which no replica is well.
+
+    If neighbours are to move as a trial, `own_trial` is the move of the pod that misses. It comes first.
+    """
 
     counts_cures: ClassVar[bool] = True
     trials: Collection[str] = ()
+    own_trial: Candidate | None = None
 
     def check_worth(self, candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
         """Refuse a pod whose leaving would not pay wherever it went, or that must wait for earlier moves."""
         is_trial = any(key in self.trials for key in candidate.for_services)
         if refusal := check_attempts(candidate, forecast.context, is_trial=is_trial):
             return refusal
+        if self.own_trial is not None and _may_move(self.own_trial, like=candidate, forecast=forecast):
+            return Refusal(IN_FLIGHT, f"{self.own_trial.pod} may move itself, so its neighbours stay")
         if candidate.node not in forecast.occupancy.rows.row:
             return None
         net = self.at_most([candidate], forecast)[0]
@@ -72,3 +82,18 @@ class CureGain(OverloadGain):
         if costs is None or counts.max() == 1:
             return alone
         return np.maximum(alone, costs.relief(candidates, counts[:, None] * uses) / counts)
+
+
+def _may_move(own: Candidate, *, like: Candidate, forecast: ClusterForecast) -> bool:
+    """Return whether a pod can move now or before long. It is judged under the rule of the candidate `like`."""
+
+    def decide() -> bool:
+        candidate = replace(own, rule=like.rule, needs_extender=like.needs_extender)
+        verdict = judge(candidate, forecast)
+        if isinstance(verdict, Victim):
+            return True
+        if (rail := RAIL_NAMED.get(verdict.rail)) is None:
+            return verdict.rail != NO_DESTINATION
+        return rail.duration_for(candidate, forecast.context) <= RefusalDuration.BRIEF
+
+    return forecast.memo((_may_move, own.pod.uid, forecast.context.hypothetical), decide)

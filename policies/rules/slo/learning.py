@@ -3,6 +3,8 @@
 No sample counts while its node's use has just changed by 10 points, or while the node is suspect or short of another
 resource. A CronJob sees such changes only if its runs are at most three rate windows apart. Changing or disabling an
 objective discards its samples, but an outage of its metric does not.
+
+The first miss at a load is an exception, since a cure waits for it: see `first_misses.py`.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence

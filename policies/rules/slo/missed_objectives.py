@@ -12,6 +12,7 @@ from hashlib import blake2s
 from typing import Final, NamedTuple
 
 from policies.buoyancy.expected_overload import risk_model
+from policies.buoyancy.slo_latency_curve import much_quieter_than
 from policies.model.rules.objectives import ObjectivesRule
 from policies.rules.analysis import SignalAnalysis, build_candidate, check_memory_known, lasting_misses
 from policies.rules.base import Rule, RuleInput
@@ -20,6 +21,7 @@ from policies.rules.load.expected_overload import pressure_by_node
 from policies.rules.load.throttling import OWN_LIMIT, describe_throttling, describe_unknown_use
 from policies.rules.load.wording import describe_usage
 from policies.rules.slo.backoff import MOST_NEIGHBOURS, service_keys
+from policies.rules.slo.cpu_wait import cpu_wait
 from policies.rules.slo.gain import CureGain, cure_model
 from policies.rules.slo.replicas import (
     Replica,
@@ -30,7 +32,13 @@ from policies.rules.slo.replicas import (
     unexplained_misses,
 )
 from policies.rules.slo.soft_slo import NOT_PLACEMENT
-from policies.rules.slo.trials import earns_second_try, replicas_to_judge, why_no_trial
+from policies.rules.slo.trials import (
+    earns_second_try,
+    may_blame_neighbours,
+    replicas_to_judge,
+    trial_limit,
+    why_trial_waits,
+)
 from policies.scope import service_of, workload_of
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal
 from policies.values.load_evidence import is_load_shown
@@ -43,7 +51,7 @@ _TRY_AFTER: Final = 180.0  # seconds; longer than it takes to name a suspect, wh
 
 
 class _Cause(Enum):
-    """Why a move may cure a miss. Only `LOAD` lets a neighbour move."""
+    """Why a move may cure a miss. Only the first two let a neighbour move."""
 
     LOAD = auto()
     MAYBE_LOAD = auto()
@@ -53,11 +61,14 @@ class _Cause(Enum):
 
 
 class _Miss(NamedTuple):
+    """`limit` is the CPU use up to which a node is expected to cure it. It is None if load is not the cause."""
+
     replica: Replica
     cause: _Cause
+    limit: float | None = None
 
     def at_use(self, use: float) -> _Miss:
-        return _Miss(replace(self.replica, use=use), self.cause)
+        return self._replace(replica=replace(self.replica, use=use))
 
 
 def build(settings: ObjectivesRule) -> Rule:
@@ -84,7 +95,7 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
                 proposal = Proposal(rule="", trouble=f"{name} misses its objective", workload=workload, refusal=result)
                 refused.setdefault(result.rail, proposal)
             else:
-                by_node.setdefault(replica.node, []).append(_Miss(replica, result))
+                by_node.setdefault(replica.node, []).append(result)
         yield from refused.values()
         if all(replica.misses for replica in measured):
             trials.update(service_keys(name))
@@ -96,7 +107,7 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
     for node in _examined(by_node, now=seen.cluster.now):
         # Without the load that has left, since its effect on latency shows later.
         present = [miss.at_use(use[node]) for miss in by_node[node] if node in use]
-        if left := [miss for miss in present if miss.replica.is_odd or miss.replica.is_over(_limit(seen, miss))]:
+        if left := [miss for miss in present if miss.limit is None or miss.replica.is_over(miss.limit)]:
             proposal = _proposal(seen, left, gain)
             if (refusal := blind or check_memory_known(seen, [node])) is not None:
                 proposal = replace(proposal, candidates=(), overload=None, refusal=refusal)
@@ -112,7 +123,7 @@ def _examined(by_node: Mapping[str, Sequence[_Miss]], *, now: float) -> list[str
 
 def _judge_misses(
     seen: SignalAnalysis, service: Service, replicas: Sequence[Replica]
-) -> Iterator[tuple[Replica, _Cause | Refusal]]:
+) -> Iterator[tuple[Replica, _Miss | Refusal]]:
     """Yield each replica with a lasting miss, the slowest first, with its cause or with why no move would cure it."""
     lasting = [replica for replica in replicas if replica.lasting and not lacks_another_resource(seen, replica.node)]
     if not lasting:
@@ -128,43 +139,52 @@ def _judge_misses(
         elif replica.node in seen.tolerances.suspects and not everywhere:
             # What load explains can be cured by a neighbour's move here too.
             is_explained = not why_not_load and not unexplained_misses([replica], service.curve)
-            if is_explained and _judge_load(replica, service) is _Cause.LOAD:
-                yield replica, _Cause.LOAD
+            if is_explained and _is_shown_cause(replica, service):
+                yield replica, _Miss(replica, _Cause.LOAD, service.tolerates)
             else:
-                yield replace(replica, is_odd=True), _Cause.SUSPECT_NODE
+                yield replica, _Miss(replica, _Cause.SUSPECT_NODE)
         elif earns_second_try(seen, replica, replicas, service):
-            yield replace(replica, is_odd=True), _Cause.LAST_MOVE
+            yield replica, _Miss(replica, _Cause.LAST_MOVE)
         elif replica.node == odd and odd not in seen.tolerances.slow_since:
-            yield replace(replica, is_odd=True), _Cause.ODD_NODE
+            yield replica, _Miss(replica, _Cause.ODD_NODE)
         else:
-            yield replica, _not_placement(replica, why_not_load) if why_not_load else _judge_load(replica, service)
+            yield replica, _judge_load(replica, replicas, service, why_not_load=why_not_load)
 
 
-def _judge_load(replica: Replica, service: Service) -> _Cause | Refusal:
+def _judge_load(
+    replica: Replica, siblings: Sequence[Replica], service: Service, *, why_not_load: str | None
+) -> _Miss | Refusal:
     """Return how far the samples show that its node's load makes a pod miss."""
-    if service.tolerates is None:
-        why = "no node would be quiet enough" if service.curve else "what this service tolerates is not known yet"
-        return _not_placement(replica, why)
-    if not replica.is_over(service.tolerates):
-        does = "is taken to do" if service.curve and not is_load_shown(service.curve) else "usually does"
-        return _not_placement(replica, f"this service {does} well on nodes below {service.tolerates:.0%}")
-    if is_load_shown(service.curve, up_to=replica.use):
-        return _Cause.LOAD
-    why_not = why_no_trial(replica, service)
-    return _Cause.MAYBE_LOAD if why_not is None else _not_placement(replica, why_not)
+    if why_not_load is None and _is_shown_cause(replica, service):
+        return _Miss(replica, _Cause.LOAD, service.tolerates)
+    limit = trial_limit(replica, siblings, service, is_usual=why_not_load is None)
+    if limit is None:
+        return _not_placement(replica, why_not_load or _why_no_trial(replica, service))
+    why_not_yet = why_trial_waits(replica)
+    return _Miss(replica, _Cause.MAYBE_LOAD, limit) if why_not_yet is None else _not_placement(replica, why_not_yet)
+
+
+def _is_shown_cause(replica: Replica, service: Service) -> bool:
+    return replica.is_over(service.tolerates) and is_load_shown(service.curve, up_to=replica.use)
+
+
+def _why_no_trial(replica: Replica, service: Service) -> str:
+    if service.tolerates is None and service.curve:
+        return "no node would be quiet enough"
+    if service.tolerates is not None and replica.use <= service.tolerates and not service.curve:
+        return f"this service usually does well on nodes below {service.tolerates:.0%}"
+    if much_quieter_than(replica.use) is None:
+        return "no node can be much quieter"
+    return "this service has met its objective at that load"
 
 
 def _not_placement(replica: Replica, why: str) -> Refusal:
     return Refusal(NOT_PLACEMENT, f"{replica.pod} has {replica} on {replica.node} at {replica.use:.0%} CPU, but {why}")
 
 
-def _limit(seen: SignalAnalysis, miss: _Miss) -> float:
-    return seen.tolerances.own_limit(service_of(miss.replica.pod, seen.tolerances))
-
-
 def _proposal(seen: SignalAnalysis, misses: Sequence[_Miss], gain: CureGain) -> Proposal:
     """Offer a node's pods that miss, and the neighbours that could cure the one that needs least."""
-    easiest = max(misses, key=lambda miss: (miss.cause is _Cause.LOAD, not miss.replica.is_odd, _limit(seen, miss)))
+    easiest = max(misses, key=lambda miss: (miss.cause is _Cause.LOAD, _blames_neighbours(seen, miss), miss.limit or 0))
     sufferer = easiest.replica
     scores = seen.pod_scores.get(CPU, {})
     own = [_candidate(seen, miss.replica.pod, miss, gain) for miss in misses if str(miss.replica.pod) in scores]
@@ -173,10 +193,12 @@ def _proposal(seen: SignalAnalysis, misses: Sequence[_Miss], gain: CureGain) -> 
     if not own:
         message = f"{sufferer.pod} has {sufferer}, but no fresh, verified measurement of its cpu"
         return replace(empty, refusal=Refusal("no-candidate", message))
-    if easiest.cause is not _Cause.LOAD or sufferer.use <= SHARED_UP_TO:
+    limit = easiest.limit
+    if limit is None or not _blames_neighbours(seen, easiest):
         return replace(empty, candidates=tuple(own))
+    if easiest.cause is _Cause.MAYBE_LOAD:
+        gain = replace(gain, own_trial=_candidate(seen, sufferer.pod, easiest, gain))
 
-    limit = _limit(seen, easiest)
     excess = max(0.0, sufferer.use - limit) + MARGIN
     # A series of moves stops at the use that every service must share.
     least = excess / MOST_NEIGHBOURS if limit >= SHARED_UP_TO else excess
@@ -194,27 +216,43 @@ def _proposal(seen: SignalAnalysis, misses: Sequence[_Miss], gain: CureGain) -> 
     return replace(empty, candidates=(*own, *neighbours), overload=overload)
 
 
+def _blames_neighbours(seen: SignalAnalysis, miss: _Miss) -> bool:
+    """Return whether a pod's neighbours may be moved for its miss."""
+    replica = miss.replica
+    is_over_limit = replica.is_over(seen.tolerances.own_limit(service_of(replica.pod, seen.tolerances)))
+    if replica.use <= SHARED_UP_TO or not is_over_limit:
+        return False
+    is_measured = str(replica.pod) in seen.pod_scores.get(CPU, {})
+    is_trial = miss.cause is _Cause.MAYBE_LOAD and is_measured and may_blame_neighbours(seen, replica)
+    return miss.cause is _Cause.LOAD or is_trial
+
+
 def _candidate(seen: SignalAnalysis, pod: Pod, miss: _Miss, gain: CureGain) -> Candidate:
     sufferer = miss.replica
     # The web UI finds the service of a neighbour's move by the first pod that the reason names.
-    reason = f"{sufferer.pod} has {sufferer}: {_describe_cause(seen, miss)}"
-    if pod.uid != sufferer.pod.uid:
+    is_neighbour = pod.uid != sufferer.pod.uid
+    reason = f"{sufferer.pod} has {sufferer}: {_describe_cause(seen, miss, is_neighbour=is_neighbour)}"
+    if is_neighbour:
         reason += f". Its neighbour {pod} {describe_usage(seen, pod, CPU)}"
     candidate = replace(build_candidate(seen, pod, rule="", reason=reason, slack=sufferer.slack), gain=gain)
     return candidate.noting(
         for_services=service_keys(service_of(sufferer.pod, seen.tolerances)),
-        tolerated_use=None if sufferer.is_odd else _limit(seen, miss),
+        tolerated_use=miss.limit,
         is_trial=miss.cause in {_Cause.MAYBE_LOAD, _Cause.ODD_NODE},
         is_second_try=miss.cause is _Cause.LAST_MOVE,
     )
 
 
-def _describe_cause(seen: SignalAnalysis, miss: _Miss) -> str:
+def _describe_cause(seen: SignalAnalysis, miss: _Miss, *, is_neighbour: bool) -> str:
     node = miss.replica.node
     use = f"{miss.replica.use:.0%}"
     match miss.cause:
         case _Cause.LOAD:
-            return f"{node} is at {use} CPU, and this service does well below {_limit(seen, miss):.0%}"
+            return f"{node} is at {use} CPU, and this service does well below {miss.limit:.0%}"
+        case _Cause.MAYBE_LOAD if is_neighbour:
+            wait = cpu_wait(seen, miss.replica.pod)
+            waits = "" if wait is None else f", where it waits for a CPU {wait:.0%} of the time"
+            return f"it cannot leave {node} at {use} CPU{waits}, so a neighbour moves as a trial"
         case _Cause.MAYBE_LOAD:
             return f"{node} is at {use} CPU, and only a trial of one pod can show whether that is the cause"
         case _Cause.SUSPECT_NODE:

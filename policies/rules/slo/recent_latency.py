@@ -1,4 +1,4 @@
-"""Reads two things from the last minutes of a pod that misses its objective: a warm-up, and a steady miss.
+"""Reads from the last minutes of a pod that misses its objective whether it warms up, and how long it has missed.
 
 A JVM can be Ready long before it is fast. Its miss then ends by itself, and says nothing about its node.
 """
@@ -15,6 +15,7 @@ from policies.buoyancy.slo_latency_curve import log_ratios
 from policies.rules.analysis import SignalAnalysis
 from policies.slo.evaluation import Objective
 from policies.values.pods import Pod
+from policies.values.resources import CPU
 from policies.values.signals import Floats
 
 _LONGEST_WARM_UP: Final = 1800.0  # seconds
@@ -26,6 +27,7 @@ _WELL_WITHIN: Final = math.log(0.75)  # of the objective
 _STEADY_FOR: Final = 600.0  # seconds; about twice as long as noise lasts
 _GAPS_ALLOWED: Final = 0.2  # of that time
 _OUTLIERS: Final = 0.1  # of its samples
+_RATE_SPANS: Final = 0.75  # of its window, which holds four scrapes
 
 
 class WarmUp(Enum):
@@ -75,6 +77,22 @@ class RecentLatency:
             return -math.inf
         rising = np.sort(self.latencies[recent])
         return float(rising[int(_OUTLIERS * len(rising))])
+
+
+def settled_misses(seen: SignalAnalysis) -> set[str]:
+    """Return the UIDs of the pods with a lasting miss that is older than the samples behind their node's CPU use.
+
+    That use is a rate. Before then, it is lower than the load that makes the pod miss.
+    """
+    span = _RATE_SPANS * seen.policy.signals.resources[CPU].rate_window
+    found = set[str]()
+    for objective in seen.objectives:
+        for index in np.flatnonzero(objective.verdicts.trouble & objective.verdicts.breaching).tolist():
+            recent = RecentLatency.of(objective, index)
+            ages = recent.times[-1] - recent.times[recent.latencies > 0]
+            if ((span <= ages) & (ages <= 2 * span + objective.slo.window)).any():
+                found.update(pod.uid for pod in objective.subjects[index].pods)
+    return found
 
 
 def pods_getting_faster(seen: SignalAnalysis, objective: Objective) -> set[str]:

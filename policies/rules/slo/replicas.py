@@ -5,7 +5,7 @@ a miss moves no neighbour and weighs little in the curve, so a bad release chang
 """
 
 import math
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Container, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -14,13 +14,13 @@ import numpy as np
 from policies.buoyancy.saturation import Saturation
 from policies.buoyancy.slo_latency_curve import expected_latency, log_ratio
 from policies.rules.analysis import SignalAnalysis
-from policies.rules.slo.recent_latency import RecentLatency, WarmUp, judge_warm_up
+from policies.rules.slo.recent_latency import RecentLatency, WarmUp, judge_warm_up, settled_misses
 from policies.rules.slo.workload_kinds import service_namer
 from policies.slo.evaluation import Objective
 from policies.values.load_evidence import is_load_shown
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
-from policies.values.tolerances import MARGIN, SHARED_UP_TO, SIMILAR_USE, CurvePoint, Service
+from policies.values.tolerances import LEAST_WEIGHT, MARGIN, SHARED_UP_TO, SIMILAR_USE, CurvePoint, Service
 
 _CLEARLY_SLOWER: Final = math.log(1.5)
 _FAR_SLOWER: Final = math.log(2.0)
@@ -35,7 +35,7 @@ class Replica:
     """A pod under the objective that it does worst by. `use` is its node's, and `latency` is as in a `CurvePoint`.
 
     `steady_latency` is what a pod that misses has stayed above for ten minutes.
-    If `is_odd`, it may try another node although load does not explain its miss.
+    If `is_settled`, its miss has lasted for so long that `use` is of the same time.
     """
 
     pod: Pod
@@ -45,7 +45,7 @@ class Replica:
     slack: float
     latency: float
     lasting: bool
-    is_odd: bool = False
+    is_settled: bool = False
     warm_up: WarmUp = WarmUp.OVER
     steady_latency: float = -math.inf
 
@@ -97,11 +97,12 @@ def replicas_by_service(seen: SignalAnalysis) -> Mapping[str, Sequence[Replica]]
 
 def _find_replicas(seen: SignalAnalysis) -> dict[str, list[Replica]]:
     use = cpu_use(seen.saturation)
+    settled = settled_misses(seen)
     worst: dict[str, Replica] = {}
     for objective in seen.objectives:
         if not objective.verified:
             continue
-        for replica in _replicas(seen, objective, use):
+        for replica in _replicas(seen, objective, use, settled):
             other = worst.get(replica.pod.uid)
             if other is None or (replica.lasting, replica.latency) > (other.lasting, other.latency):
                 worst[replica.pod.uid] = replica
@@ -112,7 +113,9 @@ def _find_replicas(seen: SignalAnalysis) -> dict[str, list[Replica]]:
     return found
 
 
-def _replicas(seen: SignalAnalysis, objective: Objective, use: Mapping[str, float]) -> Iterator[Replica]:
+def _replicas(
+    seen: SignalAnalysis, objective: Objective, use: Mapping[str, float], settled: Container[str]
+) -> Iterator[Replica]:
     """Yield a replica for each series. That of a whole workload stands for its pod on the busiest node."""
     verdicts = objective.verdicts
     slo = objective.slo
@@ -133,6 +136,7 @@ def _replicas(seen: SignalAnalysis, objective: Objective, use: Mapping[str, floa
             slack=slack,
             latency=log_ratio(_MET_BY if slo.at_most is None and spare >= 0 else spare),
             lasting=lasting[index],
+            is_settled=lasting[index] and pod.uid in settled,
             warm_up=judge_warm_up(seen, pods, recent),
             steady_latency=-math.inf if recent is None else recent.steady_latency(),
         )
@@ -181,6 +185,14 @@ def unexplained_misses(replicas: Sequence[Replica], curve: Sequence[CurvePoint])
         why = f"all {len(missing)} measured replicas miss, by more than their nodes' load explains"
         return {replica.pod.uid: why for replica in missing}
     return found
+
+
+def misses_only_at_new_load(replicas: Sequence[Replica], curve: Sequence[CurvePoint]) -> bool:
+    """Return whether a service misses only on nodes that are busier than any on which it has been well."""
+    earlier = (point.use for point in curve if point.log_ratio <= 0 and point.weight >= LEAST_WEIGHT)
+    present = (replica.use for replica in replicas if not replica.misses)
+    well_up_to = max([*earlier, *present], default=-math.inf)
+    return all(replica.use > well_up_to + SIMILAR_USE for replica in replicas if replica.misses)
 
 
 def odd_node(replicas: Sequence[Replica], service: Service) -> str | None:

@@ -1,11 +1,13 @@
 """Decides whether a pod may try another node while nothing proves that its own node slows it down.
 
-While a service's limit is only a guess, one of its pods may try a quieter node, once a day. The replacement usually
-gives the missing samples. There is no such trial in these cases:
+A service's limit is a guess until samples support it, and a guess never forbids a trial. So one pod may try a quieter
+node, once a day, and its replacement usually gives the missing samples. There is no trial in these cases:
 
-* The service usually meets its objective at that load.
+* The service has been well at that load, or has missed alike on much quieter nodes.
 * The miss is below 20%, and has not lasted ten minutes.
-* The node is at or below 50% CPU, and the service is not known to be about 1.5 times faster on a quieter one.
+
+If the pod cannot move, its neighbours make the trial. That harms others, so the pod must be seen to wait for a CPU.
+Where that wait is not measured, its node must be above 80% CPU.
 
 A move that made a pod slower gets one more try within the hour. A dependency that gets slower at that time looks the
 same, as does a warm-up that stays flat for over ten minutes.
@@ -19,27 +21,50 @@ import math
 from collections.abc import Sequence
 from typing import Final
 
-from policies.buoyancy.slo_latency_curve import log_ratio
+from policies.buoyancy.slo_latency_curve import log_ratio, much_quieter_than
 from policies.eviction.benefit import OBSERVE_FOR
 from policies.rules.analysis import SignalAnalysis
-from policies.rules.slo.replicas import Replica, unexplained_misses, without_cold_misses
+from policies.rules.slo.cpu_wait import cpu_wait, waits_for_cpu
+from policies.rules.slo.replicas import Replica, misses_only_at_new_load, unexplained_misses, without_cold_misses
 from policies.values.evictions import Action, EvictionRecord
 from policies.values.load_evidence import is_load_likely
 from policies.values.tolerances import SHARED_UP_TO, Service
 
 _SMALL_MISS: Final = math.log(1.2)
 _WORSE: Final = math.log(1.1)
+_VERY_BUSY: Final = 0.8  # of a node
 
 
-def why_no_trial(replica: Replica, service: Service) -> str | None:
-    """Return why a pod should not try a quieter node, or None if that is worth one move."""
-    if service.tolerates is None or replica.use <= service.tolerates:
-        return "this service usually meets its objective at that load"
-    if replica.use <= SHARED_UP_TO and not is_load_likely(service.curve, up_to=replica.use):
-        return "the node is at least half idle, and no sample shows that a quieter one would help"
+def trial_limit(replica: Replica, siblings: Sequence[Replica], service: Service, *, is_usual: bool) -> float | None:
+    """Return the highest CPU use of a node that a pod may try, or None if the samples speak against a trial.
+
+    The miss `is_usual` if the service's curve expects it at this load.
+    """
+    limit = service.tolerates
+    if limit is None and any(point.log_ratio > 0 for point in service.curve):
+        return None
+    is_plausible = replica.use > SHARED_UP_TO or is_load_likely(service.curve, up_to=replica.use)
+    if is_usual and is_plausible and limit is not None and replica.use > limit:
+        return limit
+    if limit is not None and not service.curve:
+        return None  # the report had no room for the samples, so the limit is taken as it is
+    return much_quieter_than(replica.use) if misses_only_at_new_load(siblings, service.curve) else None
+
+
+def why_trial_waits(replica: Replica) -> str | None:
+    """Return why it is too early for a pod's trial, or None if it is not."""
     if replica.latency < _SMALL_MISS and replica.steady_latency <= 0:
         return "the miss is small and has not lasted ten minutes, so it may be noise"
+    if not replica.is_settled:
+        return "the node's CPU usage is an average that still reaches back to before the miss"
     return None
+
+
+def may_blame_neighbours(seen: SignalAnalysis, replica: Replica) -> bool:
+    """Return whether a pod's neighbours may make the trial, if the pod cannot."""
+    if cpu_wait(seen, replica.pod) is None:
+        return replica.use > _VERY_BUSY
+    return waits_for_cpu(seen, replica.pod)
 
 
 def replicas_to_judge(seen: SignalAnalysis, replicas: Sequence[Replica], service: Service) -> list[Replica]:

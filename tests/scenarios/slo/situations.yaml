@@ -152,8 +152,29 @@ an objective is impossible:
     batch: {at: [1], uses: 3}
     index: {at: [1], uses: 3}
 a service that may not move has always missed on a busy node:
-  end: incurable  # nothing shows that its neighbour is the cause
+  fewest: 1
+  stays: [db]
   pods: {db: {at: [1], uses: 3, tolerates: 70, pinned: true}, video: {at: [1], uses: 5}, batch: {at: [1], uses: 5, pinned: true}}
+a service that may move has always missed on a busy node:
+  fewest: 1
+  stays: [video]
+  pods: {web: {at: [1], uses: 3, tolerates: 70}, video: {at: [1], uses: 5}, batch: {at: [1], uses: 5, pinned: true}}
+a service that fits on no other node has always missed on a busy one:
+  fewest: 1
+  stays: [db]
+  pods:
+    db: {at: [1], uses: 3, requests: {cpu: 9}, tolerates: 70}
+    video: {at: [1], uses: 5}
+    batch: {at: [1], uses: 5, pinned: true}
+    reserved: {at: [2, 3], uses: 1, requests: {cpu: 9}, pinned: true}
+a service that may not move has always missed, and waits little for a CPU:
+  end: incurable  # nothing shows that its neighbour is the cause
+  pods: {db: {at: [1], uses: 3, tolerates: 50, pinned: true}, video: {at: [1], uses: 4}, batch: {at: [1], uses: 3, pinned: true}}
+a single replica has always been five times too slow:
+  fewest: 1
+  pods:
+    web: {at: [1], uses: 1, latency: {idle: 20ms, atMost: 50ms, curve: nginx-low-requests}}
+    batch: {at: [1], uses: 9.5, pinned: true}
 a repair could land beside a service:
   fewest: 1
   end: unharmed

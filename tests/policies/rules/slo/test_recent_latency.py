@@ -69,8 +69,8 @@ def test_a_cold_pod_that_meets_its_objective_does_not_lower_the_limit():
 
 
 def test_a_cold_pod_that_meets_it_shows_that_a_quieter_node_helps():
-    busy = look([0.81, 0.2], web=[-1.0], batch=[0.3])
-    moved = look([0.81, 0.2], web=[-1.0, 0.5], batch=[0.3], changed={"web-1": {"ready_since": NOW - 100}})
+    busy = look([0.78, 0.2], web=[-1.0], batch=[0.3])
+    moved = look([0.78, 0.2], web=[-1.0, 0.5], batch=[0.3], changed={"web-1": {"ready_since": NOW - 100}})
 
     assert victims(proposed(busy)) == [["web-0"]]
     assert victims(proposed(busy, moved)) == [["web-0", "batch-0"]]

@@ -1,10 +1,15 @@
-"""Until samples show that load matters, only the pod that misses may try another node."""
+"""Until samples show that load matters, a move is a trial. The pod that misses makes it if it can."""
+
+from dataclasses import replace
 
 import pytest
 
 from policies.rules.slo.backoff import service_keys
 from policies.values.evictions import Landing, Verification, as_evidence
+from policies.values.resources import Resources
 from policies.values.service_states import describe_service
+from policies.values.signals import Traces
+from tests.policies.buoyancy.histories import make_grid, make_times
 from tests.policies.rules.slo.looks import learned, look, proposed
 from tests.policies.rules.worlds import make_record, steady, victims
 
@@ -15,14 +20,14 @@ def lately(slack):
 
 
 def test_a_limit_that_no_samples_support_moves_no_neighbour_and_is_no_fact():
-    seen = look([0.81], web=[-1.0], batch=[0.3])
+    seen = look([0.78], web=[-1.0], batch=[0.3])
 
     (proposal,) = proposed(seen)
 
     (candidate,) = proposal.candidates
     assert (candidate.pod.name, candidate.is_trial) == ("web-0", True)
-    assert candidate.reason.endswith("n0 is at 81% CPU, and only a trial of one pod can show whether that is the cause")
-    assert describe_service(learned(seen).services["default/web"]).endswith("below 70% CPU, which is a guess so far")
+    assert candidate.reason.endswith("n0 is at 78% CPU, and only a trial of one pod can show whether that is the cause")
+    assert describe_service(learned(seen).services["default/web"]).endswith("below 65% CPU, which is a guess so far")
 
 
 def test_a_small_difference_between_replicas_moves_no_neighbour():
@@ -32,8 +37,8 @@ def test_a_small_difference_between_replicas_moves_no_neighbour():
 @pytest.mark.parametrize(
     ("seen", "why"),
     [
-        (look([0.38], web=[-0.01]), "the node is at least half idle"),
-        (look([0.48, 0.3], web=[-0.3, 0.05]), "the node is at least half idle"),
+        (look([0.33], web=[-0.01]), "no node can be much quieter"),
+        (look([0.48, 0.45], web=[-0.3, 0.05]), "this service has met its objective at that load"),
         (look([0.7], web=[lately(-0.1)]), "the miss is small and has not lasted ten minutes"),
         (look([0.7, 0.3], web=[-0.3, -0.3]), "no node would be quiet enough"),
     ],
@@ -43,6 +48,58 @@ def test_no_pod_is_tried_if_load_is_an_unlikely_cause(seen, why):
 
     assert victims(proposals) == []
     assert why in proposals[0].refusal.message
+
+
+@pytest.mark.parametrize("times_objective", [1.5, 2.6, 4, 10, 100])
+@pytest.mark.parametrize("use", [0.4, 0.5, 0.65, 0.78])
+def test_however_slow_a_pod_is_it_may_try_a_much_quieter_node(use, times_objective):
+    (proposal,) = proposed(look([use], web=[1 - times_objective]))
+
+    (candidate,) = proposal.candidates
+    assert candidate.is_trial
+    assert use - 0.251 <= candidate.tolerated_use < use
+
+
+@pytest.mark.parametrize(("well_at", "slow_at"), [(0.1, 0.45), (0.55, 0.64)])
+def test_what_is_extrapolated_from_quieter_nodes_forbids_no_trial(well_at, slow_at):
+    (proposal,) = proposed(look([well_at], web=[0.8]), look([slow_at], web=[-8.0], batch=[0.3]))
+
+    (candidate,) = proposal.candidates
+    assert (candidate.pod.name, candidate.is_trial) == ("web-0", True)
+    assert candidate.tolerated_use == pytest.approx(slow_at - 0.25)
+
+
+def test_no_trial_follows_if_a_sibling_misses_where_the_service_was_well():
+    well, slow = look([0.3, 0.3], web=[0.8, 0.8]), look([0.45, 0.3], web=[-8.0, -8.0])
+
+    assert victims(proposed(well, slow)) == []
+
+
+def waiting(seen, share):
+    """Add the share of time for which web-0 waits for a CPU."""
+    waits = Traces(times=make_times(40), use=make_grid({"default/web-0": steady(share)}))
+    return replace(seen, pod_pressure=waits)
+
+
+@pytest.mark.parametrize(
+    ("use", "wait", "limit", "offered"),
+    [
+        (0.65, 0.2, None, True),
+        (0.65, 0.04, None, False),
+        (0.65, None, None, False),
+        (0.85, None, None, True),
+        (0.85, 0.04, None, False),
+        (0.45, 0.2, None, False),
+        pytest.param(0.65, 0.2, 1000, False, id="its own limit may be why it waits"),
+        pytest.param(0.65, 0.5, 1000, True, id="it waits for longer than its limit explains"),
+        pytest.param(0.85, 0.2, 1000, True, id="a wait that proves nothing is like none"),
+    ],
+)
+def test_neighbours_are_offered_if_the_pod_waits_or_its_wait_is_unknown_above_80_percent(use, wait, limit, offered):
+    limits = {"web-0": {"limits": Resources({"cpu": limit})}} if limit else None
+    seen = look([use], web=[-1.0], batch=[0.3], changed=limits)
+
+    assert victims(proposed(seen if wait is None else waiting(seen, wait))) == [["web-0", *["batch-0"] * offered]]
 
 
 def test_a_small_miss_earns_a_trial_once_it_has_lasted():
