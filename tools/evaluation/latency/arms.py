@@ -27,8 +27,6 @@ ARMS: Final = {
     "bayplan": "Bayplan",
     "objective": "Bayplan with an objective",
 }
-_SHIPPED: Final[Object] = {"preset": "recommended-v2"}
-_BASES: Final = {"bayplan": LOAD_ALONE, "objective": LOAD_ALONE, "v2": _SHIPPED, "annotated": _SHIPPED}
 _SCHEDULER: Final = "default-scheduler"
 _WINDOW: Final = "20s"  # the shortest that the kubelet's samples allow
 _REST: Final = "30s"
@@ -46,8 +44,8 @@ _SLO: Final = {
 }
 
 
-def bayplan_policy(prometheus: str, *, objective: bool, base: Object = LOAD_ALONE) -> Object:
-    """Return `base` as it enforces here, with or without an entry in `slos`."""
+def bayplan_policy(prometheus: str, *, objective: bool) -> Object:
+    """Return the policy for load alone as it enforces here, with or without an entry in `slos`."""
     limits = (("workload", 1), ("namespace", 5), ("node", 1), ("cluster", 10))
     changes = {
         "enforce": ["*"],
@@ -68,15 +66,15 @@ def bayplan_policy(prometheus: str, *, objective: bool, base: Object = LOAD_ALON
         },
         "steering": {"avoidSource": _REST},
     }
-    policy: Object = merged(base, changes)
+    policy: Object = merged(LOAD_ALONE, changes)
     return policy
 
 
 @contextmanager
 def running(arm: str, plane: ControlPlane, prometheus: str) -> Iterator[None]:
     """Run kube-scheduler and an arm's programs within the block."""
-    if arm in _BASES:
-        with _bayplan(plane, bayplan_policy(prometheus, objective=arm == "objective", base=_BASES[arm])):
+    if arm in {"bayplan", "objective"}:
+        with _bayplan(plane, bayplan_policy(prometheus, objective=arm == "objective")):
             yield
         return
     plane.start_scheduler("kube-scheduler", configs.without_extender())

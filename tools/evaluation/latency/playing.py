@@ -12,7 +12,6 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter
 from controlplane.nodes.cluster import RealCluster, real_cluster
 from controlplane.nodes.namespaced import NamespacedShape
-from controlplane.nodes.weights import PodWeights
 from controlplane.objects import Object
 from controlplane.observer import Observer, is_healthy
 from controlplane.programs.prometheus import scrape
@@ -95,7 +94,7 @@ def _bind(plane: ControlPlane, pod: Object, node: str) -> None:
     plane.admin.create(f"{PODS}/{name}/binding", body)
 
 
-def follow(episode: Floats, pods: Observer, weights: PodWeights | None = None) -> float:
+def follow(episode: Floats, pods: Observer) -> float:
     """Give each neighbour its load, shared among its Ready pods as a Service would.
 
     Return the percentage of all that load for which there was no Ready pod.
@@ -104,9 +103,6 @@ def follow(episode: Floats, pods: Observer, weights: PodWeights | None = None) -
     began, given = time.monotonic(), dict[str, float]()
     while (slot := int((time.monotonic() - began) / SLOT_SECONDS)) < episode.shape[1]:
         healthy = [*filter(is_healthy, pods.newest().values())]
-        if weights is not None:
-            for pod in healthy:
-                weights.apply(pod)
         ready = [pod for pod in healthy if _app(pod).startswith("neighbour-")]
         replicas = Counter(map(_app, ready))
         demanded += episode[:, slot].sum()

@@ -8,7 +8,7 @@ from controlplane.evictors import software
 from evaluation import pages
 from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
 from evaluation.intervals import paired_ratio
-from evaluation.latency import curves, roomy
+from evaluation.latency import curves
 from evaluation.latency.arms import ARMS
 from evaluation.latency.neighbours import draw_episode
 from evaluation.latency.playing import play
@@ -47,7 +47,7 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         for arm, label in ARMS.items()
         if (runs := found.where(arm=arm))
     ]
-    return {"latency": pages.table(head, rows), **curves.blocks(results), **roomy.blocks(results)}
+    return {"latency": pages.table(head, rows), **curves.blocks(results)}
 
 
 def _cells(runs: ResultSet, stock: ResultSet) -> list[str]:
@@ -68,4 +68,4 @@ def _cells(runs: ResultSet, stock: ResultSet) -> list[str]:
     ]
 
 
-STUDY: Final = pages.Study(experiments=(EXPERIMENT, curves.EXPERIMENT, roomy.EXPERIMENT), blocks=blocks)
+STUDY: Final = pages.Study(experiments=(EXPERIMENT, curves.EXPERIMENT), blocks=blocks)
