@@ -94,6 +94,11 @@ _Metric = Annotated[
 ]
 
 
+def unit_in(name: str) -> float | None:
+    """Return the length in seconds of the unit in which a name ends; None if it ends in none."""
+    return _UNITS.get(name.rpartition("_")[2])
+
+
 class Histogram(Section):
     """A Prometheus histogram of request durations, with labels that name the pod and its namespace."""
 
@@ -120,7 +125,7 @@ class Histogram(Section):
     @property
     def unit_seconds(self) -> float | None:
         """The length of the unit in seconds; None if it is unknown."""
-        return _UNITS.get(self.unit or self.family.rpartition("_")[2])
+        return unit_in(self.unit or self.family)
 
     def conflicts(self) -> Iterator[Remark]:
         """Require a unit that the name does not tell."""

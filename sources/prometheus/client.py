@@ -23,7 +23,7 @@ from prometheus_api_client.exceptions import MetricValueConversionError, Prometh
 from prometheus_api_client.prometheus_connect import PrometheusConnect
 from requests.adapters import HTTPAdapter
 from requests.auth import AuthBase, HTTPBasicAuth
-from urllib3.exceptions import HTTPError, InsecureRequestWarning
+from urllib3.exceptions import HTTPError, InsecureRequestWarning, InvalidHeader
 from urllib3.exceptions import TimeoutError as LibraryTimeoutError
 from urllib3.util.retry import Retry
 
@@ -212,7 +212,7 @@ class _Transport(HTTPAdapter):
     def build_response(self, req: requests.PreparedRequest, resp: urllib3.BaseHTTPResponse) -> requests.Response:
         response = super().build_response(req, resp)
         if response.status_code != _OK:
-            raise QueryRefused(response.status_code, _reason(response))
+            raise QueryRefused(response.status_code, _reason(response), retry_after=_retry_after(resp))
         ranged = (req.url or "").partition("?")[0].endswith("/query_range")
         response.json = lambda **_: self._read(resp, ranged=ranged)  # type: ignore[method-assign]  # see the module
         date = _date(response.headers.get("Date", ""))
@@ -244,6 +244,13 @@ def _date(header: str) -> float | None:
         return parsedate_to_datetime(header).timestamp()
     except ValueError:
         return None
+
+
+def _retry_after(response: urllib3.BaseHTTPResponse) -> float:
+    try:
+        return _NO_RETRY.get_retry_after(response) or 0.0
+    except InvalidHeader, ValueError, OverflowError:
+        return 0.0
 
 
 def _decoded(body: bytes, *, ranged: bool) -> object:

@@ -45,11 +45,12 @@ class SourceTimedOut(QueryError):
 
 
 class QueryRefused(QueryError):
-    """Prometheus answered with an error."""
+    """Prometheus answered with an error. `retry_after` is how many seconds it has asked to wait."""
 
-    def __init__(self, status: int, message: str) -> None:
+    def __init__(self, status: int, message: str, *, retry_after: float = 0.0) -> None:
         super().__init__(f"HTTP {status}: {message}" if message else f"HTTP {status}")
         self.status = status
+        self.retry_after = retry_after
 
 
 class AnswerMalformed(QueryError):
@@ -70,7 +71,8 @@ class DateHeader(NamedTuple):
 class Series(NamedTuple):
     """A time series with its labels and samples, oldest first.
 
-    If the samples could not be decoded, `fault` says why.
+    If the samples could not be decoded, `fault` says why. For a native histogram in an instant query, `bounds` has
+    both ends of each bucket that is not empty.
 
     Times and values are kept in separate sequences, because creating a pair per sample would be too slow.
     The class is a tuple, which is cheap to create, because one query for pods can return 20,000 series.
@@ -80,6 +82,7 @@ class Series(NamedTuple):
     times: Sequence[float] | Floats = ()
     values: Sequence[float] | Floats = ()
     fault: str | None = None
+    bounds: Sequence[float] | None = None
 
     def __str__(self) -> str:
         return format_series_labels(self.labels)
@@ -150,7 +153,15 @@ def _instant_series(raw: Mapping[str, Any]) -> Series:
         at, value = raw["value"]
         return Series(raw["metric"], [float(at)], [float(value)])
     except KeyError, TypeError, ValueError:
-        return Series(raw["metric"], fault=_fault(raw))
+        return Series(raw["metric"], fault=_fault(raw), bounds=_native_bounds(raw))
+
+
+def _native_bounds(raw: Mapping[str, Any]) -> list[float] | None:
+    try:
+        _, histogram = raw["histogram"]
+        return [float(end) for _, lower, upper, _ in histogram.get("buckets", ()) for end in (lower, upper)]
+    except AttributeError, KeyError, TypeError, ValueError:
+        return None
 
 
 def compact(answer: object) -> object:

@@ -329,7 +329,7 @@ def ages_of(moments: SampleTable, times: Floats) -> SampleTable:
 
 
 def _columns_of(series: Sequence[Series]) -> Columns:
-    labels, moments, numbers, _ = zip(*series, strict=True) if series else ((), (), (), ())
+    labels, moments, numbers, *_ = zip(*series, strict=True) if series else ((), (), ())
     return Columns(labels, np.fromiter(map(len, numbers), np.int64, len(numbers)), _joined(moments), _joined(numbers))
 
 

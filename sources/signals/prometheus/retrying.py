@@ -1,8 +1,10 @@
 """A `QuerySource` that asks again when a query fails by chance, as it does on a busy Prometheus.
 
 Retries come from a budget that only answers refill. So an outage, or a server that is overloaded, gets few of them.
+A `Retry-After` holds back all queries, not only the one that was refused.
 """
 
+import math
 import threading
 import time
 from collections.abc import Callable, Sequence
@@ -25,6 +27,8 @@ from sources.signals.prometheus.reader import QuerySource
 _ANSWERS_PER_RETRY: Final = 10  # so retries add at most a tenth to the load
 _MOST_SAVED_RETRIES: Final = 20  # enough for a whole round of queries to fail twice
 _PAUSES: Final = (0.5, 2.0)  # seconds before the second and the third attempt; a proxy reloads in less
+_LONGEST_PAUSE: Final = 5.0  # seconds; if the server asks for more, queries fail at once and the cycle goes on
+_LONGEST_RETRY_AFTER: Final = 60.0  # seconds; a wrong header must not stop all measurements for hours
 _PASSING_STATUSES: Final = frozenset(
     {
         HTTPStatus.TOO_MANY_REQUESTS,
@@ -56,11 +60,19 @@ class _RetryBudget:
 
 
 class RetryingSource:
-    """Sends a query up to three times. `pause` sleeps for some seconds."""
+    """Sends a query up to three times. `pause` sleeps for some seconds of `monotonic`."""
 
-    def __init__(self, source: QuerySource, *, pause: Callable[[float], object] = time.sleep) -> None:
+    def __init__(
+        self,
+        source: QuerySource,
+        *,
+        pause: Callable[[float], object] = time.sleep,
+        monotonic: Callable[[], float] = time.monotonic,
+    ) -> None:
         self._source = source
         self._pause = pause
+        self._monotonic = monotonic
+        self._held_until = -math.inf
         self._budget = _RetryBudget()
 
     @property
@@ -88,13 +100,25 @@ class RetryingSource:
             except QueryError as error:
                 timeouts += isinstance(error, SourceTimedOut)
                 is_too_slow = timeouts > 1  # each costs seconds, and the query is probably too large
-                if is_too_slow or not _may_pass(error) or not self._budget.take_retry():
+                is_held = self._held_until - self._monotonic() > _LONGEST_PAUSE
+                if is_too_slow or is_held or not _may_pass(error) or not self._budget.take_retry():
                     raise
             self._pause(seconds)
         return self._counted(send)
 
     def _counted(self, send: Callable[[], Sequence[Series]]) -> Sequence[Series]:
-        answer = send()
+        wait = self._held_until - self._monotonic()
+        if wait > _LONGEST_PAUSE:
+            raise QueryRefused(HTTPStatus.TOO_MANY_REQUESTS, "Prometheus has asked for a pause with Retry-After")
+        if wait > 0:
+            self._pause(wait)
+        try:
+            answer = send()
+        except QueryRefused as refusal:
+            if refusal.retry_after and _may_pass(refusal):
+                until = self._monotonic() + min(refusal.retry_after, _LONGEST_RETRY_AFTER)
+                self._held_until = max(self._held_until, until)
+            raise
         self._budget.note_answer()
         return answer
 

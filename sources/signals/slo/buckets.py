@@ -5,8 +5,9 @@ p99 of 171 ms may be read as 241. So an objective of 200 ms is then neither met 
 """
 
 import math
-from collections import Counter
-from collections.abc import Mapping
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from functools import lru_cache
 from statistics import NormalDist
@@ -36,23 +37,36 @@ class _ProvenValues(NamedTuple):
     undecided: str = ""
 
 
-def common_bounds(counts: Mapping[str, float], *, unit: float) -> Bounds | None:
+def common_bounds(counts: Mapping[str, float], shared: Iterable[str], *, unit: float) -> Bounds | None:
     """Return the bounds that all series of a pod have, or None if there are none. `counts` are by the label `le`.
 
-    The series are added up, so a bound that only some of them have lacks the others' requests.
+    The series are added up, so a bound that only some of them have lacks the others' requests. All have the `shared`.
     """
-    return EXACT if "" in counts else _common_bounds(tuple(counts.items()), unit)
+    return EXACT if "" in counts else _common_bounds((*counts.items(), *((text, math.inf) for text in shared)), unit)
 
 
 @lru_cache(maxsize=256)
 def _common_bounds(counts: tuple[tuple[str, float], ...], unit: float) -> Bounds | None:
-    series_by_bound = Counter[float]()
+    series_by_bound = defaultdict[float, float](float)
     for text, count in counts:
         with suppress(ValueError):  # Prometheus ignores such a bucket too
-            series_by_bound[round(float(text) * unit, _DIGITS)] += round(count)  # `1` and `1.0` are one bound
+            series_by_bound[round(float(text) * unit, _DIGITS)] += count  # `1` and `1.0` are one bound
     all_series = series_by_bound[math.inf]
     common = [bound for bound, count in series_by_bound.items() if math.isfinite(bound) and count >= all_series]
     return tuple(sorted(common)) if common and all_series else None
+
+
+def native_bounds(ends: Iterable[float], *, unit: float) -> Bounds:
+    """Return the bounds of a native histogram. Those between empty buckets are unknown, and no proof needs them."""
+    return tuple(sorted({0.0, *(round(end * unit, _DIGITS) for end in ends if 0 < end < math.inf)}))
+
+
+def is_well_within(estimates: Floats, bounds: Bounds, goal: LatencyGoal) -> bool:
+    """Return whether a native histogram meets the objective, even if its buckets have changed since `bounds`.
+
+    Its buckets appear as they fill, and merge when there are too many. The usual ones end within twice their start.
+    """
+    return not (estimates >= bounds[bisect_right(bounds, goal.at_most / 2) - 1]).any()
 
 
 def proven_values(estimates: Floats, bounds: Bounds, goal: LatencyGoal) -> _ProvenValues:
@@ -101,7 +115,8 @@ def _why_undecided(goal: LatencyGoal, lower: float, upper: float) -> str:
     choices = " or ".join(f"{_milliseconds(bound)}ms" for bound in (lower, upper) if bound)
     return (
         f"{percentile} is in the bucket from {_milliseconds(lower)} to {_milliseconds(upper)} ms, which does not show "
-        f"whether it is within {_milliseconds(goal.at_most)} ms: choose {choices} as the objective, or {add_bound}"
+        f"whether it is within {_milliseconds(goal.at_most)} ms: choose {choices} as the objective, or {add_bound} "
+        "(if it is exponential, raise its resolution)"
     )
 
 

@@ -3,10 +3,10 @@
 import json
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from typing import Final
 
-from policies.model.objectives import Histogram
+from policies.model.objectives import unit_in
 from policies.values.formatting import name_some
 from sources.prometheus.responses import Series, label_name
 from sources.signals.slo.known_histograms import ISTIO_METRIC
@@ -29,11 +29,16 @@ NO_COMMON_HISTOGRAM: Final = (
     "Prometheus has no latency histogram of a common name for its pods, and has failed to list their others: "
     "add the histogram's name to the policy's objectives.histograms"
 )
+_PUBLISH: Final = "publish it as a histogram"
+_MICROMETER_BUCKETS: Final = (
+    "in Spring Boot, set management.metrics.distribution.percentiles-histogram.http.server.requests=true; "
+    "in Quarkus, add a MeterFilter with percentilesHistogram(true)"
+)
 _NAME_LABEL: Final = "bayplan_name"  # holds the metric's name, which PromQL's operators would drop
 _ONE_SERIES_EACH: Final = 'le=~"|[+]Inf"'
 # A summary has a `_count`, and so has a histogram whose buckets were dropped. A native histogram has no suffix.
 _REQUEST_DURATIONS: Final = ".*(requests?|server|call)[_.](duration|latency)(_seconds|_milliseconds|_ms)?"
-_DOTTED_NAMES: Final = "(http|g?rpc)[.]server[.].+|.+[.].+_bucket"
+_DOTTED_NAMES: Final = "(http|g?rpc)[.]server[.].+|.+[.].+(_bucket|duration|_seconds|_milliseconds)"
 _VALID_NAME: Final = re.compile(r"[A-Za-z_][A-Za-z0-9_.]{0,99}")
 _OF_TIME: Final = re.compile(r"duration|latency|seconds|[_.](ms|time)\b")
 _OF_REQUESTS: Final = re.compile(r"request|response|http|rpc|server|handl")
@@ -95,7 +100,8 @@ def why_no_histogram(names: Collection[str], known: Sequence[PodMetric]) -> str:
     matchers = {histogram.family: histogram.matchers for histogram in reversed(known)}
     suffixes = _suffixes_by_family(names)
     candidates = sorted(filter(_may_be_latency, suffixes.keys() - matchers.keys()), key=_best_first)
-    with_buckets = [family for family in candidates if "_bucket" in suffixes[family]]
+    # Only a native histogram lacks a `_count`.
+    with_buckets = [family for family in candidates if "_bucket" in suffixes[family] or suffixes[family] == {""}]
     unreadable = [family for family in (*sorted(suffixes.keys() & matchers), *candidates) if family not in with_buckets]
     reasons = [_why_unreadable(family, suffixes[family], matchers.get(family, "")) for family in unreadable[:1]]
     if with_buckets:
@@ -123,37 +129,36 @@ def _best_first(family: str) -> tuple[int, str]:
 
 
 def _why_unreadable(family: str, suffixes: Collection[str], matchers: str) -> str:
-    if "_bucket" in suffixes and matchers:
+    is_native = "_count" not in suffixes
+    if matchers and (is_native or "_bucket" in suffixes):
         return f"its histogram {family} has no buckets with {matchers}, and only such requests count"
     if "_bucket" in suffixes:
         return f"its histogram {family} has no buckets but +Inf: configure its bounds, with one at the objective"
-    if "_count" not in suffixes:
-        return (
-            f"{family} has no _bucket series, so it seems to be a native histogram, which Bayplan does not read: "
-            "keep its classic buckets too (always_scrape_classic_histograms, or explicit buckets in OpenTelemetry)"
-        )
+    if is_native:
+        return f"{family} has neither _bucket series nor two recent samples of a native histogram"
+    publish = _MICROMETER_BUCKETS if family.replace(".", "_").startswith("http_server_requests") else _PUBLISH
     if "" in suffixes:
-        return f"{family} is a summary, which has no buckets: publish it as a histogram"
-    return f"Prometheus has {family}_count, but no buckets: {' '.join(_how_to_get_buckets(family))}"
+        return f"{family} is a summary, which has no buckets: {publish}"
+    keep = f"let the scraper's allow-list keep {family}_bucket"
+    remedy = (
+        f"{keep} (Grafana's k8s-monitoring drops it by default)" if family == ISTIO_METRIC else f"{publish}; {keep}"
+    )
+    return f"Prometheus has {family}_count, but no buckets: {remedy}"
 
 
-def _how_to_get_buckets(family: str) -> Iterator[str]:
-    if family.startswith("http_server_requests_"):
-        yield "set management.metrics.distribution.percentiles-histogram.http.server.requests=true, and"
-    elif family != ISTIO_METRIC:
-        yield "publish it as a histogram, and"
-    yield f"let the scraper's allow-list keep {family}_bucket"
-    if family == ISTIO_METRIC:
-        yield "(Grafana's k8s-monitoring drops it by default)"
+def why_no_unit(family: str) -> str:
+    """Say what to do about a histogram whose unit neither its name nor its buckets tell."""
+    return f"neither the name nor the buckets of {family} tell its unit: {_line_to_add(family)}"
 
 
 def _how_to_add(families: Sequence[str]) -> str:
-    metric = families[0]
-    key = re.sub(r"[^a-z0-9]+", "-", metric.lower())[:_LONGEST_KEY].strip("-")
-    unit_is_known = Histogram.model_construct(metric=metric).unit_seconds is not None
-    entry = f"{{metric: {metric}}}" if unit_is_known else f"{{metric: {metric}, unit: s}}"
-    check_unit = "" if unit_is_known else ", with the right unit (s, ms or us)"
     return (
-        f"Bayplan does not know what its pods' histograms measure: {name_some(families, most=5)}; if {metric} has "
-        f"their requests' latency, add `objectives: {{histograms: {{{key}: {entry}}}}}` to the policy{check_unit}"
+        f"Bayplan does not know what its pods' histograms measure: {name_some(families, most=5)}; if {families[0]} has "
+        f"their requests' latency, {_line_to_add(families[0])}"
     )
+
+
+def _line_to_add(metric: str) -> str:
+    key = re.sub(r"[^a-z0-9]+", "-", metric.lower())[:_LONGEST_KEY].strip("-")
+    unit, check_unit = ("", "") if unit_in(metric) else (", unit: s", ", with the right unit (s, ms or us)")
+    return f"add `objectives: {{histograms: {{{key}: {{metric: {metric}{unit}}}}}}}` to the policy{check_unit}"

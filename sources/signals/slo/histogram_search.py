@@ -2,18 +2,20 @@
 
 import math
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Final
 
 import numpy as np
 
+from policies.model.objectives import RANGES
 from policies.model.policy import Policy
 from policies.slo.latency_objectives import Goals, WorkloadGoal
 from policies.values.pods import Pod
+from policies.values.signals import Floats
 from sources.prometheus.responses import Series
-from sources.signals.slo.buckets import Bounds, common_bounds
+from sources.signals.slo.buckets import Bounds, common_bounds, native_bounds
 from sources.signals.slo.histogram_names import (
     NO_COMMON_HISTOGRAM,
     list_dotted_names,
@@ -119,9 +121,11 @@ class HistogramFinder:
                 is_unknown = listings[name].unlisted and not names
                 search.lack = NO_COMMON_HISTOGRAM if is_unknown else why_no_histogram(names, self._histograms)
 
-    def add_new_pods(self, histogram: PodMetric, goals: Goals, now: float) -> dict[str, str]:
-        """Read the bounds of pods that have started since the search. Return the failures by workload."""
-        bounds, failures = self._read_bounds({name: [histogram] for name in goals}, goals, now)
+    def renew_bounds(self, histogram: PodMetric, goals: Goals, times: Floats) -> dict[str, str]:
+        """Read the bounds that the pods have at these times. Return the failures by workload."""
+        now = times.item(-1)
+        span = now - times.item(0) + RANGES[-1]
+        bounds, failures = self._read_bounds({name: [histogram] for name in goals}, goals, now, span=span)
         for (name, _), found in bounds.items():
             self.searches[name].bounds[histogram] |= found
         return {name: failure for (name, _), failure in failures.items()}
@@ -131,7 +135,7 @@ class HistogramFinder:
 
         Some stores, such as Google's, answer only queries for an exact name. There the common names are tried.
         """
-        sightings = set(listing.sightings)
+        sightings = {(metric.lower(), labels, joined) for metric, labels, joined in listing.sightings}
         if listing.unlisted:
             earlier = self.searches[workload].bounds if workload in self.searches else ()
             guesses = (histogram for histogram in (*self._common, *earlier) if histogram.joined in listing.unlisted)
@@ -180,7 +184,7 @@ class HistogramFinder:
         return set(map(name_in, (*direct.series, *joined.series))), len(direct.lacks) < len(goals)
 
     def _read_bounds(
-        self, candidates: Mapping[str, Sequence[PodMetric]], goals: Goals, now: float
+        self, candidates: Mapping[str, Sequence[PodMetric]], goals: Goals, now: float, *, span: float = RANGES[-1]
     ) -> tuple[dict[tuple[str, PodMetric], dict[_PodRun, Bounds]], dict[tuple[str, str], str]]:
         """Send one query for each histogram. Return the bounds and the failures, by workload and histogram."""
         ways = defaultdict[str, dict[tuple[str, str], PodMetric]](dict)
@@ -190,7 +194,7 @@ class HistogramFinder:
                 ways[histogram.name][histogram.labels] = histogram
                 askers[histogram.name][name] = goals[name]
         queries = {
-            f"{title} bounds": SharedQuery(partial(_count_buckets, ways[title]), askers[title], np.array([now]))
+            f"{title} bounds": SharedQuery(partial(_count_buckets, ways[title], span), askers[title], np.array([now]))
             for title in ways
         }
         bounds = defaultdict[tuple[str, PodMetric], dict[_PodRun, Bounds]](dict)
@@ -198,11 +202,10 @@ class HistogramFinder:
         for title, answer in zip(ways, self._queries.ask(queries).values(), strict=True):
             failures |= {(name, title): failure for name, failure in answer.lacks.items()}
             workloads = {pod: name for name, workload in askers[title].items() for pod in workload.pods}
-            for (labels, pod), counts in _bucket_counts(answer.parts, ways[title]).items():
-                histogram = ways[title][labels]
-                if pod in workloads and (found := common_bounds(counts, unit=histogram.unit)) is not None:
-                    name = workloads[pod]
-                    bounds[name, histogram][_run_of(goals[name].pods[pod])] = found
+            for part in answer.parts:
+                for histogram, pod, found in _bounds_in(part, ways[title]):
+                    if found is not None and (owner := workloads.get(pod)):
+                        bounds[owner, histogram][_run_of(goals[owner].pods[pod])] = found
         return bounds, failures
 
 
@@ -211,11 +214,11 @@ def _run_of(pod: Pod) -> _PodRun:
 
 
 def _sighting_of(histogram: PodMetric) -> _Sighting:
-    return histogram.metric, histogram.labels, histogram.joined
+    return histogram.metric.lower(), histogram.labels, histogram.joined  # Azure may change the case
 
 
-def _count_buckets(ways: Mapping[tuple[str, str], PodMetric], pods: PodPatterns | None) -> str:
-    return "\nor ".join(histogram.buckets(pods) for histogram in ways.values())
+def _count_buckets(ways: Mapping[tuple[str, str], PodMetric], span: float, pods: PodPatterns | None) -> str:
+    return "\nor ".join(histogram.buckets(pods, span=span) for histogram in ways.values())
 
 
 def _by_pod(answer: Sequence[Series], ways: Iterable[tuple[str, str]]) -> Iterator[tuple[tuple[str, str], str, Series]]:
@@ -224,23 +227,24 @@ def _by_pod(answer: Sequence[Series], ways: Iterable[tuple[str, str]]) -> Iterat
         for series in answer:
             namespace = series.labels.get(labels[0])
             pod = series.labels.get(labels[1])
-            if namespace and pod and len(series.values) and math.isfinite(series.values[-1]):
+            has_number = len(series.values) and math.isfinite(series.values[-1])
+            if namespace and pod and (has_number or series.bounds is not None):
                 yield labels, f"{namespace}/{pod}", series
 
 
-def _bucket_counts(
-    parts: Iterable[Sequence[Series]], ways: Collection[tuple[str, str]]
-) -> dict[tuple[tuple[str, str], str], dict[str, float]]:
-    """Return, for each pair of labels and each pod, how many series have each value of `le`."""
-    found = {}
-    for part in parts:
-        shared = defaultdict[str, list[str]](list)
-        for series in part:
-            if SHARED_MARK in series.labels:
-                shared[series.labels[SHARED_MARK]].append(series.labels.get("le", ""))
-        counts = defaultdict[tuple[tuple[str, str], str], dict[str, float]](dict)
-        for labels, pod, series in _by_pod(part, ways):
+def _bounds_in(
+    answer: Sequence[Series], ways: Mapping[tuple[str, str], PodMetric]
+) -> Iterator[tuple[PodMetric, str, Bounds | None]]:
+    """Yield each histogram, pod and its bounds in an answer to `PodMetric.buckets`."""
+    shared = defaultdict[str, list[str]](list)
+    for series in answer:
+        if SHARED_MARK in series.labels:
+            shared[series.labels[SHARED_MARK]].append(series.labels.get("le", ""))
+    counts = defaultdict[tuple[tuple[str, str], str], dict[str, float]](dict)
+    for labels, pod, series in _by_pod(answer, ways):
+        if not ways[labels].native and series.bounds is None:
             counts[labels, pod][series.labels.get("le", "")] = series.values[-1]
-        for (labels, pod), own in counts.items():
-            found[labels, pod] = own | dict.fromkeys(shared["/".join(labels)], own.get("+Inf", 0.0))
-    return found
+        elif ways[labels].native and series.bounds is not None:
+            yield ways[labels], pod, native_bounds(series.bounds, unit=ways[labels].unit)
+    for (labels, pod), own in counts.items():
+        yield ways[labels], pod, common_bounds(own, shared["/".join(labels)], unit=ways[labels].unit)

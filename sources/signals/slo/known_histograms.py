@@ -7,37 +7,40 @@ from sources.signals.slo.real_requests import (
     LeftOut,
     grpc_probes,
     grpc_streams,
-    probe_handlers,
+    probe_controllers,
     probe_routes,
+    probe_views,
     websockets,
 )
-
-_MILLISECOND: Final = 1e-3
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class KnownHistogram:
-    """A histogram under each name that it may have, without `_bucket`. `unit` is in seconds.
+    """A histogram under each name that it may have, without `_bucket`.
+
+    A name ends in its unit, unless `unit` gives that in seconds. For a name that does not, the buckets tell it.
 
     `served` are matchers for the requests that a pod answers, where the histogram also has those that it sends.
     If it is `pushed`, it usually comes by OTLP, and only `target_info` may name its pod.
     If it is `common`, its first name is tried even where Prometheus cannot list a pod's histograms.
+    If it `refines` another histogram, it has the same requests in finer buckets, but cannot tell probes apart.
     """
 
     metrics: tuple[str, ...]
     left_out: LeftOut
-    unit: float = 1.0
+    unit: float | None = None
     served: str = ""
     pushed: bool = False
     common: bool = False
+    refines: str = ""
 
 
-def _otlp_names(name: str, unit: str) -> tuple[str, ...]:
-    """Return what each of Prometheus' translation strategies makes of an OpenTelemetry name, the default first."""
-    escaped = name.replace(".", "_")
-    return f"{escaped}_{unit}", f"{name}_{unit}", name, escaped
+def _otlp_names(name: str, *suffixes: str) -> tuple[str, ...]:
+    """Return what stores make of an OpenTelemetry name, the usual first. Some keep its dots, and some add no unit."""
+    return tuple(spelling + suffix for suffix in suffixes for spelling in (name.replace(".", "_"), name))
 
 
+_USUALLY_SECONDS: Final = ("_seconds", "_milliseconds", "")
 ISTIO_METRIC: Final = "istio_request_duration_milliseconds"
 ISTIO_INBOUND: Final = 'reporter="destination"'
 # Ruby's client library uses OpenTelemetry's name, with the label `path`.
@@ -50,49 +53,45 @@ _STATUSES: Final = websockets("code", "status", "status_code")
 # Under the Prometheus Operator, a library's own label `endpoint` becomes `exported_endpoint`.
 _ENDPOINTS: Final = probe_routes("endpoint", "exported_endpoint")
 _CLIENT_LIBRARIES: Final = (
-    probe_routes("handler", "path", "route", "url", "uri") | _ENDPOINTS | probe_handlers("controller") | _STATUSES
+    probe_routes("handler", "path", "route", "url", "uri") | _ENDPOINTS | probe_controllers("controller") | _STATUSES
 )
-ANY_HISTOGRAM: Final = _CLIENT_LIBRARIES | probe_routes("http_route") | _GRPC_MIDDLEWARE
+ANY_HISTOGRAM: Final = _CLIENT_LIBRARIES | probe_routes("http.route") | _GRPC_MIDDLEWARE
 
 KNOWN_HISTOGRAMS: Final = {
     "istio": KnownHistogram(
         metrics=(ISTIO_METRIC,),
-        unit=_MILLISECOND,
         served=ISTIO_INBOUND,
         left_out=websockets("response_code"),
         common=True,
     ),
     "linkerd": KnownHistogram(
         metrics=("response_latency_ms",),
-        unit=_MILLISECOND,
         served='direction="inbound"',
         left_out={"target_port": "4191", "route_name": "probe"} | websockets("status_code"),  # 4191 is the proxy's
         common=True,
     ),
     "opentelemetry": KnownHistogram(
-        metrics=_otlp_names("http.server.request.duration", "seconds"),
+        metrics=_otlp_names("http.server.request.duration", *_USUALLY_SECONDS),
         left_out=_OPENTELEMETRY | {"http.request.method": "CONNECT"},  # a WebSocket over HTTP/2
         pushed=True,
         common=True,
     ),
-    "micrometer": KnownHistogram(metrics=("http_server_requests_seconds",), left_out=_MICROMETER, common=True),
+    "micrometer": KnownHistogram(
+        metrics=_otlp_names("http.server.requests", "_seconds"), left_out=_MICROMETER, pushed=True, common=True
+    ),
     "opentelemetry-ms": KnownHistogram(
-        metrics=_otlp_names("http.server.duration", "milliseconds"),
-        unit=_MILLISECOND,
+        metrics=_otlp_names("http.server.duration", "_milliseconds", "_seconds", ""),
         left_out=_OLDER_OPENTELEMETRY,
         pushed=True,
         common=True,
     ),
     "micrometer-ms": KnownHistogram(
-        metrics=("http_server_requests_milliseconds", "http.server.requests_milliseconds"),
-        unit=_MILLISECOND,
+        metrics=_otlp_names("http.server.requests", "_milliseconds", ""),
         left_out=_MICROMETER,
         pushed=True,
         common=True,
     ),
-    "beyla-grpc": KnownHistogram(
-        metrics=("rpc_server_duration_seconds", "rpc.server.duration_seconds"), left_out=_RPC, common=True
-    ),
+    "beyla-grpc": KnownHistogram(metrics=_otlp_names("rpc.server.duration", "_seconds"), left_out=_RPC, common=True),
     "client-library": KnownHistogram(
         metrics=("http_request_duration_seconds", "http_requests_duration_seconds"),
         left_out=_CLIENT_LIBRARIES,
@@ -100,7 +99,6 @@ KNOWN_HISTOGRAMS: Final = {
     ),
     "client-library-ms": KnownHistogram(
         metrics=("http_request_duration_milliseconds", "http_request_duration_ms"),
-        unit=_MILLISECOND,
         left_out=_CLIENT_LIBRARIES,
     ),
     "web-framework": KnownHistogram(
@@ -119,14 +117,13 @@ KNOWN_HISTOGRAMS: Final = {
         left_out=_CLIENT_LIBRARIES,
     ),
     "django": KnownHistogram(
-        metrics=("django_http_requests_latency_seconds_by_view_method",), left_out=probe_handlers("view")
+        metrics=("django_http_requests_latency_seconds_by_view_method",), unit=1.0, left_out=probe_views("view")
     ),
     "opentelemetry-rpc": KnownHistogram(
-        metrics=_otlp_names("rpc.server.call.duration", "seconds"), left_out=_RPC, pushed=True, common=True
+        metrics=_otlp_names("rpc.server.call.duration", *_USUALLY_SECONDS), left_out=_RPC, pushed=True, common=True
     ),
     "opentelemetry-rpc-ms": KnownHistogram(
-        metrics=("rpc_server_duration_milliseconds", "rpc.server.duration_milliseconds"),
-        unit=_MILLISECOND,
+        metrics=_otlp_names("rpc.server.duration", "_milliseconds", ""),
         left_out=_RPC,
         pushed=True,
     ),
@@ -134,10 +131,15 @@ KNOWN_HISTOGRAMS: Final = {
         metrics=("grpc_server_handling_seconds", "grpc_server_handled_latency_seconds"), left_out=_GRPC_MIDDLEWARE
     ),
     "grpc-opentelemetry": KnownHistogram(
-        metrics=_otlp_names("grpc.server.call.duration", "seconds"), left_out=grpc_probes("grpc.method"), pushed=True
+        metrics=_otlp_names("grpc.server.call.duration", *_USUALLY_SECONDS),
+        left_out=grpc_probes("grpc.method"),
+        pushed=True,
     ),
     "grpc-micrometer": KnownHistogram(
         metrics=("grpc_server_processing_duration_seconds",),
         left_out=grpc_probes("service", "exported_service") | grpc_streams("methodType"),
+    ),
+    "fastapi-fine": KnownHistogram(
+        metrics=("http_request_duration_highr_seconds",), left_out={}, common=True, refines="client-library"
     ),
 }

@@ -3,8 +3,9 @@
 A failure affects only the objectives that depend on the query. Nothing is asked while no workload has an objective.
 """
 
+import math
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Final
@@ -20,12 +21,15 @@ from policies.values.signals import Floats
 from sources.prometheus.responses import Series
 from sources.signals.grids import PodNameResolver, tabulate
 from sources.signals.queries import QueryRunner, SampleSource
-from sources.signals.slo.buckets import EXACT, Bounds, proven_values
+from sources.signals.slo.buckets import EXACT, Bounds, is_well_within, proven_values
+from sources.signals.slo.histogram_names import why_no_unit
 from sources.signals.slo.histogram_search import HistogramFinder
 from sources.signals.slo.latency_queries import RANGE_LABEL, PodMetric, cgroup_counters, least_requests
 from sources.signals.slo.latency_readings import AGE, RANGE, VALUE, Reading, goal_of, pressure_reading, rows_of
+from sources.signals.slo.refining import refined, unproven
 from sources.signals.slo.series_owners import Doubt, check_owners
 from sources.signals.slo.shared_queries import Answer, SharedQuery, SharedQueryRunner
+from sources.signals.slo.units import in_true_unit
 
 _CFS_PERIOD: Final = 0.1  # seconds
 _STALE: Final = "its histogram has no fresh samples"
@@ -81,24 +85,38 @@ class LatencyReader:
         """Replicas are compared with each other, so all use one histogram: the first that measures any of them."""
         searches = self._finder.searches
         found = {name: Reading(lack=searches[name].lack) for name in goals}
-        untried = {name: list(searches[name].bounds) for name in goals if searches[name].bounds}
-        while untried:
-            groups = defaultdict[PodMetric, dict[str, WorkloadGoal]](dict)
-            for name, histograms in untried.items():
-                groups[histograms.pop(0)][name] = goals[name]
-            for histogram, group in groups.items():
-                for name, reading in self._read_histogram(histogram, group, times).items():
-                    # After a failure the next histogram is not tried: its other values would distort what was learned.
-                    # The same holds while the buckets prove nothing.
-                    is_settled = reading.measured or reading.cells is None or bool(reading.undecided)
-                    if is_settled or found[name].cells is None or found[name].lack == _STALE:
-                        found[name] = reading
-                    if is_settled or not untried[name]:
-                        del untried[name]
+        untried = {name: _to_try(searches[name].bounds) for name in goals}
+        finer = dict[str, list[PodMetric]]()
+        for name, histogram, reading in self._read_in_turn(untried, goals, times):
+            # After a failure the next histogram is not tried: its other values would distort what was learned.
+            # The same holds while the buckets prove nothing.
+            is_settled = reading.measured or reading.cells is None or bool(reading.undecided)
+            if is_settled or found[name].cells is None or found[name].lack == _STALE:
+                found[name] = reading
+            if is_settled:
+                untried[name].clear()
+            if is_settled and unproven(reading).any():
+                same_requests = (other for other in searches[name].bounds if other.source == histogram.source)
+                finer[name] = [other for other in same_requests if other.metric != histogram.metric]
+        for name, _, reading in self._read_in_turn(finer, goals, times):
+            found[name] = refined(found[name], reading, goals[name])
         for name, reading in found.items():
             if reading.cells is not None:
                 searches[name].sampled = reading.lack != _STALE
         return found
+
+    def _read_in_turn(
+        self, untried: Mapping[str, list[PodMetric]], goals: Goals, times: Floats
+    ) -> Iterator[tuple[str, PodMetric, Reading]]:
+        """Take the first histogram off each workload's list and read it, until all lists are empty."""
+        while any(untried.values()):
+            groups = defaultdict[PodMetric, dict[str, WorkloadGoal]](dict)
+            for name, histograms in untried.items():
+                if histograms:
+                    groups[histograms.pop(0)][name] = goals[name]
+            for histogram, group in groups.items():
+                for name, reading in self._read_histogram(histogram, group, times).items():
+                    yield name, histogram, reading
 
     def _read_histogram(self, histogram: PodMetric, goals: Goals, times: Floats) -> dict[str, Reading]:
         groups = defaultdict[float, dict[str, WorkloadGoal]](dict)
@@ -124,7 +142,7 @@ class LatencyReader:
                 answer.lacks |= longer.lacks
             self._add_ages(cells, sampled_at, times)
             doubts = _drop_doubtful(cells, some, ownership.doubts, sampled_at=sampled_at, times=times)
-            bounds, failures = self._bounds(histogram, some, cells, now=times.item(-1))
+            bounds, failures = self._bounds(histogram, some, cells, times)
             failures |= answer.lacks | sampled.lacks
             for name, rows in _blocks(some):
                 if name in failures:
@@ -150,22 +168,29 @@ class LatencyReader:
         return together
 
     def _bounds(
-        self, histogram: PodMetric, goals: Goals, cells: Floats, *, now: float
+        self, histogram: PodMetric, goals: Goals, cells: Floats, times: Floats
     ) -> tuple[dict[str, list[Bounds | None]], dict[str, str]]:
         """Return the bounds of each workload's pods, and the failures. A rollout may bring other bounds."""
 
         def known(name: str) -> list[Bounds | None]:
             return self._finder.searches[name].bounds_of(histogram, goals[name].pods.values())
 
+        def is_outdated(name: str, estimates: Floats, bounds: Bounds | None) -> bool:
+            if bounds is None:
+                return math.isfinite(estimates[-1])
+            return histogram.native and (
+                histogram.unit_is_assumed or not is_well_within(estimates, bounds, goal_of(goals[name]))
+            )
+
         bounds = {name: known(name) for name in goals}
-        has_value = np.isfinite(cells[:, -1, VALUE]).tolist()
-        with_new_pods = {
+        outdated = {
             name: goals[name]
             for name, rows in _blocks(goals)
-            if None in bounds[name] and (None, True) in zip(bounds[name], has_value[rows], strict=True)
+            if (histogram.native or None in bounds[name])
+            and any(map(partial(is_outdated, name), cells[rows, :, VALUE], bounds[name], strict=True))
         }
-        failures = self._finder.add_new_pods(histogram, with_new_pods, now) if with_new_pods else {}
-        return bounds | {name: known(name) for name in with_new_pods}, failures
+        failures = self._finder.renew_bounds(histogram, outdated, times) if outdated else {}
+        return bounds | {name: known(name) for name in outdated}, failures
 
     def _read_pressure(self, goals: Goals, times: Floats) -> dict[str, Reading]:
         waits, *others = cgroup_counters(self._policy)
@@ -203,6 +228,11 @@ class LatencyReader:
         oldest = np.fmax(signals.stale_after, interval * (0 if "staleAfter" in signals.pinned else 2))
         cells[..., AGE] = times - sampled[:, -len(times) :]
         cells[~(np.abs(cells[..., AGE]) <= oldest)] = np.nan
+
+
+def _to_try(histograms: Collection[PodMetric]) -> list[PodMetric]:
+    """Leave out a histogram that cannot tell probes apart, unless there is no other."""
+    return [histogram for histogram in histograms if not histogram.only_refines] or [*histograms]
 
 
 def _blocks(goals: Goals) -> Iterator[tuple[str, slice]]:
@@ -264,16 +294,24 @@ def _latency_reading(
     """Return a workload's reading, with only the values that each pod's buckets prove."""
     goal = goal_of(workload)
     undecided = ""
-    for shared_bounds in dict.fromkeys(bounds):
-        if shared_bounds == EXACT:
-            continue
-        rows = [row for row, pod_bounds in enumerate(bounds) if pod_bounds == shared_bounds]
-        if shared_bounds is None:
+    rows_by_bounds = defaultdict[Bounds | None, list[int]](list)
+    for row, pod_bounds in enumerate(bounds):
+        rows_by_bounds[pod_bounds].append(row)
+    rows_by_bounds.pop(EXACT, None)
+    pods = [*workload.pods]
+    true_bounds = dict[str, Bounds]()
+    for stored_bounds, rows in rows_by_bounds.items():
+        if stored_bounds is None:
             cells[rows, :, VALUE] = np.nan
             continue
-        proven = proven_values(cells[rows, :, VALUE], shared_bounds, goal)
-        cells[rows, :, VALUE] = proven.values
-        undecided = undecided or proven.undecided
+        estimates, shared_bounds = cells[rows, :, VALUE], stored_bounds
+        if histogram.unit_is_assumed:
+            estimates, shared_bounds = in_true_unit(estimates, stored_bounds, assumed=histogram.unit)
+            if (np.isnan(estimates[:, -1]) & np.isfinite(cells[rows, -1, VALUE])).any():
+                doubt = doubt or why_no_unit(histogram.family)
+        cells[rows, :, VALUE], why = proven_values(estimates, shared_bounds, goal)
+        undecided = undecided or why
+        true_bounds |= {pods[row]: shared_bounds for row in rows}
     lack = _STALE
     if np.isfinite(cells[:, -1, AGE]).any():
         least = f"{least_requests(goal.percentile):,} per pod within {format_duration(RANGES[-1])}"
@@ -284,5 +322,5 @@ def _latency_reading(
         histogram=histogram.metric,
         undecided=undecided,
         doubt="" if doubt == _NAME_REUSED else doubt,  # that passes within minutes
-        bounds={pod: pod_bounds for pod, pod_bounds in zip(workload.pods, bounds, strict=True) if pod_bounds},
+        bounds=true_bounds,
     )

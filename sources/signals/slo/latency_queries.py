@@ -9,10 +9,11 @@ falsify that team's latency.
 
 import json
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import product
 from typing import Final, NamedTuple
 
-from policies.model.objectives import RANGES
+from policies.model.objectives import RANGES, unit_in
 from policies.model.policy import Policy
 from policies.slo.latency_objectives import Goals
 from sources.prometheus.responses import label_name
@@ -78,6 +79,9 @@ class PodMetric:
     If `joined`, those labels are on OpenTelemetry's `target_info`. `real_requests` are more matchers, which apply to
     percentiles only. `dotted` says that Prometheus accepts labels with dots. Each query reads only the series of the
     given pods, or all for None.
+
+    Histograms with the same `source` hold the same requests. If `unit_is_assumed`, the name does not tell the unit.
+    A `native` histogram has all its buckets in one series. One that `only_refines` cannot tell probes apart.
     """
 
     name: str
@@ -89,18 +93,27 @@ class PodMetric:
     joined: bool = False
     real_requests: str = ""
     dotted: bool = False
+    source: str = ""
+    unit_is_assumed: bool = False
+    native: bool = False
+    only_refines: bool = False
 
     @property
     def family(self) -> str:
         """The histogram's name without `_bucket`."""
         return self.metric.removesuffix("_bucket")
 
-    def buckets(self, pods: PodPatterns | None) -> str:
+    def buckets(self, pods: PodPatterns | None, *, span: float = RANGES[-1]) -> str:
         """Return the query for how many of each pod's series have each bound.
 
         Most pods have the same bounds. To keep the answer small, a finite bound that every series has comes only
         once, without a pod. Its label `SHARED_MARK` says which labels name the pods that it is about.
+
+        For a native histogram, return the query for its requests within `span` seconds, in the coarsest buckets that
+        it had. Any store can answer that, and one without native histograms is asked nothing else about them.
         """
+        if self.native:
+            return f"sum by ({self._by}) ({self._select(f'rate({{}}[{span:.0f}s])', pods)})"
         all_series = f"scalar(count({self._select('{}', pods, _ALL_REQUESTS)}))"
         shared = f"(count by (le) ({self._select('{}', pods, _FINITE_BUCKETS)}) == {all_series})"
         others = f"count by ({self._by}, le) ({self._select('{}', pods, _ANY_BUCKET)} unless on (le) {shared})"
@@ -111,11 +124,11 @@ class PodMetric:
 
         For a histogram, it keeps the labels that show whether the series are really that pod's.
         """
-        if not self.metric.endswith("_bucket"):
+        if not self.source:
             return f"max by ({self._by}) ({self._select('timestamp({})', pods)})"
         destination = ("destination_workload", "destination_cluster") if ISTIO_INBOUND in self.matchers else ()
         origin = self._listed(*TARGET_LABELS, *POD_NAME_LABELS, *ANY_CLUSTER_LABELS, *destination)
-        times = f"max by ({origin}) ({self._select('timestamp({})', pods, _ALL_REQUESTS)})"
+        times = f"max by ({origin}) ({self._select('timestamp({})', pods, self._all_requests)})"
         targets = {}
         if self.joined:
             targets = {SHARED_TARGET: self._shared_targets(pods), "clusters": self._targets_of_namesakes(pods)}
@@ -143,10 +156,10 @@ class PodMetric:
     def _relayed_targets(self, pods: PodPatterns | None) -> str:
         """Return the query for the services whose metrics a collector in these pods passes on.
 
-        A service that is scraped itself has a `target_info` too, but with the label `service_name`.
+        A service that is scraped itself has a `target_info` too, but with the label `service_name` or `service.name`.
+        Prometheus 2 cannot parse the second, so the answer keeps all labels.
         """
-        relayed = series_selector("target_info", self.selector, pod_matchers(self.labels, pods), 'service_name=""')
-        return f"count by ({self._listed(*TARGET_LABELS, *POD_NAME_LABELS)}) ({relayed})"
+        return series_selector("target_info", self.selector, pod_matchers(self.labels, pods), 'service_name=""')
 
     def quantile(self, percentile: float, pods: PodPatterns | None, *, ranges: Iterable[float] = RANGES) -> str:
         """Return the query for a percentile over the shortest range with enough requests.
@@ -159,8 +172,10 @@ class PodMetric:
             rates = self._select(f"rate({{}}[{span}])", pods, self.real_requests)
             value = f"histogram_quantile({percentile / 100:g}, sum by ({copy}, le) ({rates}))"
             # `increase` extrapolates from the gaps between samples to the whole range, which the factor undoes.
-            increase = f"increase({self._series(pods, _ALL_REQUESTS, self.real_requests)}[{span}])"
-            factor = f"(1 - 1 / count_over_time({self._series(pods, _ALL_REQUESTS)}[{span}]))"
+            increase = f"increase({self._series(pods, self._all_requests, self.real_requests)}[{span}])"
+            if self.native:
+                increase = f"histogram_count({increase})"
+            factor = f"(1 - 1 / count_over_time({self._series(pods, self._all_requests)}[{span}]))"
             requests = f"sum by ({copy}) ({self._with_pods(f'{increase} * {factor}', pods)})"
             enough = f"topk by ({self._by}) (1, {requests}) >= {least_requests(percentile)}"
             return f"max by ({self._by}) ({value} and {enough})"
@@ -180,6 +195,10 @@ class PodMetric:
         return f"\nor on ({self._by}) ".join(labelled)
 
     @property
+    def _all_requests(self) -> str:
+        return "" if self.native else _ALL_REQUESTS
+
+    @property
     def _by(self) -> str:
         return ", ".join(map(label_name, self.labels))
 
@@ -193,7 +212,8 @@ class PodMetric:
 
     def _series(self, pods: PodPatterns | None, *matchers: str) -> str:
         named = f'{label_name(self.labels[1])}=""' if self.joined else pod_matchers(self.labels, pods)
-        return series_selector(self.metric, self.matchers, self.selector, named, *matchers)
+        no_summary = 'quantile=""' if self.native else ""  # its series have no suffix either
+        return series_selector(self.metric, self.matchers, self.selector, named, no_summary, *matchers)
 
     def _with_pods(self, values: str, pods: PodPatterns | None) -> str:
         return with_target_info(values, self.labels, pods, selector=self.selector) if self.joined else values
@@ -247,28 +267,35 @@ def pod_labels(policy: Policy) -> list[tuple[str, str]]:
 
 def histograms(policy: Policy, *, dotted: bool = False) -> Iterator[PodMetric]:
     """Yield each histogram with each way to name a pod, best first. `dotted` is as in `PodMetric`."""
+    resources = [DOTTED_RESOURCE_LABELS] if dotted else []
     for name, histogram in _with_own_histograms(policy).items():
-        for metric in histogram.metrics:
+        ways = [(labels, "") for labels in (*resources, *pod_labels(policy))]
+        if histogram.pushed:
+            ways += [(labels, JOINED) for labels in (*resources, RESOURCE_LABELS)]
+        real_requests = {
+            metric: as_matchers(histogram.left_out, metric=metric, keep_dots=dotted) for metric in histogram.metrics
+        }
+        for metric, (labels, joined) in product(histogram.metrics, ways):
+            if labels == _ISTIO_LABELS and metric != ISTIO_METRIC:
+                continue
             title = name if metric == histogram.metrics[0] else metric
-            keep_dots = dotted and "." in metric
-            resources = [DOTTED_RESOURCE_LABELS] if dotted else []
-            ways = [(labels, False) for labels in (*resources, *pod_labels(policy))]
-            if histogram.pushed:
-                ways += [(labels, True) for labels in (*resources, RESOURCE_LABELS)]
-            for labels, joined in ways:
-                if labels == _ISTIO_LABELS and metric != ISTIO_METRIC:
-                    continue
-                yield PodMetric(
-                    name=title + JOINED if joined else title,
-                    metric=f"{metric}_bucket",
-                    labels=labels,
-                    selector=policy.signals.prometheus.selector or "",
-                    matchers=histogram.served,
-                    unit=histogram.unit,
-                    joined=joined,
-                    real_requests=as_matchers(histogram.left_out, keep_dots=keep_dots or labels in resources),
-                    dotted=dotted,
-                )
+            unit = histogram.unit or unit_in(metric)
+            classic = PodMetric(
+                name=title + joined,
+                metric=f"{metric}_bucket",
+                labels=labels,
+                selector=policy.signals.prometheus.selector or "",
+                matchers=histogram.served,
+                unit=unit or unit_in(histogram.metrics[0]) or 1.0,
+                joined=bool(joined),
+                real_requests=real_requests[metric],
+                dotted=dotted,
+                source=histogram.refines or name,
+                unit_is_assumed=unit is None,
+                only_refines=bool(histogram.refines),
+            )
+            yield classic
+            yield replace(classic, name=f"{title}+native{joined}", metric=metric, native=True)
 
 
 def _with_own_histograms(policy: Policy) -> dict[str, KnownHistogram]:
@@ -277,7 +304,7 @@ def _with_own_histograms(policy: Policy) -> dict[str, KnownHistogram]:
     own = {
         name: KnownHistogram(
             metrics=(histogram.family,),
-            unit=histogram.unit_seconds or 1.0,
+            unit=histogram.unit_seconds,
             served=histogram.matchers or "",
             left_out=unless_matched(left_out.get(histogram.family, ANY_HISTOGRAM), histogram.matchers or ""),
             pushed=True,

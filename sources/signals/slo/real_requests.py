@@ -13,22 +13,23 @@ from sources.prometheus.responses import label_name
 # By label, a regular expression for the values that are left out.
 type LeftOut = Mapping[str, str]
 
-_API: Final = "((api|v[0-9]+)/)*"
+_API: Final = r"((api|v\d+)/)*"
 _INTERNAL: Final = "((internal|management|-|_|q|sys|monitoring|probes?)/)"
 # What may follow `/health`: a kind of probe, a dependency, or a placeholder for either.
 _CHECKS: Final = (
-    "(live|read[iy]|start|check|detail)[a-z]*|alive|status|ping|deep|full|all|db|database|redis|cache|[*]+|[{]check}"
+    "(a?live|read[iy]|start|check|detail)[a-z]*|status|ping|deep|full|all|db|database|redis|cache|[*]+|[{]check}"
 )
 _PROBE_WORDS: Final = "_*(healthy|ready|is.?(ready|alive)|ping|(lb)?heartbeat|hc|ht)_*"
 _ORDINARY_WORDS: Final = "a?live|start(ed|up)|status|up|metrics|prometheus"
 _GRPC_SERVICES: Final = "grpc[.](health|reflection)[.].*"
 # A word counts only as a whole part of the path. The more ordinary it is, the fewer prefixes it may have:
 # `/shop/health` and `/api/ping` are probes, but `/patients/{id}/health` and `/orders/status` are not.
+# Some libraries put a function's name into the same labels, such as `main.healthz` or `HealthHandler`.
 # Keep this short: a query repeats it for each label, and some stores limit a query's length.
 _PATHS: Final = "|".join(
     (
-        "(.*/)?((healthz|livez|readyz|actuator|socket[.]io)(/.*)?|sse|stream|websocket)",
-        f"([-_a-z0-9]+/)*_*(health|(readi|live)ness)(.?(check|probe))?(/({_CHECKS}))?",
+        "(.*[/.:])?((healthz|livez|readyz|actuator|socket.io)(/.*)?|sse|stream|websocket)",
+        rf"([-\w]+[/.:])*_*(health|(readi|live)ness)(.?(check|probe|handler))?(/({_CHECKS}))?",
         f"({_API}{_INTERNAL}+)?({_API}{_PROBE_WORDS}|{_ORDINARY_WORDS})",
         _GRPC_SERVICES,
     )
@@ -37,7 +38,13 @@ _PATHS: Final = "|".join(
 _ROUTES: Final = f"(?i)(GET )?[/^]?({_PATHS})[/$]*"
 # The Prometheus Operator writes the name of the scraped port, such as `metrics`, into the label `endpoint`.
 _ROUTES_WITH_SLASH: Final = f"(?i)/({_PATHS})/?"
-_HANDLERS: Final = "(?i)(rails/)?health(z|_?checks?)?([:/].*)?|prometheus-django-metrics"
+_CONTROLLERS: Final = "(?i)(.*/)?(health(z|_?checks?)?|(readi|live)ness|ping)|health(_?check)?[:/].*"
+# The last part of a view's name counts: `shop.views.healthz`, `core:health`, `ReadinessView`.
+_VIEWS: Final = (
+    f"(?i)(.*[.:])?(_*(healthz?|(readi|live)ness|livez|readyz)|{_PROBE_WORDS})"
+    "(.?(check|probe)s?)?(.?(api)?view)?"
+    f"|{_ORDINARY_WORDS}|health(z|_?checks?)?[:/].*|prometheus-django-metrics|django_prometheus[.].*"
+)
 _LABEL_OF_MATCHER: Final = re.compile(
     r"""([A-Za-z_]\w*|"[^"]+")\s*[=!]~?=?\s*("(\\.|[^"\\])*"|'(\\.|[^'\\])*'|`[^`]*`)"""
 )
@@ -48,9 +55,14 @@ def probe_routes(*labels: str) -> dict[str, str]:
     return {label: _ROUTES_WITH_SLASH if label == "endpoint" else _ROUTES for label in labels}
 
 
-def probe_handlers(*labels: str) -> dict[str, str]:
-    """Leave out probes and scrapes by labels that name a controller or a view, such as `rails/health`."""
-    return dict.fromkeys(labels, _HANDLERS)
+def probe_controllers(*labels: str) -> dict[str, str]:
+    """Leave out probes by labels that name a controller, such as `rails/health`."""
+    return dict.fromkeys(labels, _CONTROLLERS)
+
+
+def probe_views(*labels: str) -> dict[str, str]:
+    """Leave out probes and scrapes by labels that name one of Django's views."""
+    return dict.fromkeys(labels, _VIEWS)
 
 
 def websockets(*labels: str) -> dict[str, str]:
@@ -74,12 +86,8 @@ def unless_matched(left_out: LeftOut, matchers: str) -> dict[str, str]:
     return {label: values for label, values in left_out.items() if label.replace(".", "_") not in matched}
 
 
-def as_matchers(left_out: LeftOut, *, keep_dots: bool) -> str:
-    """Write PromQL's matchers. Prometheus stores `http.route` as `http_route`, unless it is told to keep the dots."""
-    matchers = []
-    for label, values in left_out.items():
-        spellings = [label.replace(".", "_")]
-        if keep_dots and "." in label:
-            spellings.append(label)
-        matchers += [f"{label_name(spelling)}!~{json.dumps(values)}" for spelling in spellings]
-    return ",".join(matchers)
+def as_matchers(left_out: LeftOut, *, metric: str, keep_dots: bool) -> str:
+    """Write PromQL's matchers. A store that keeps the dots of a metric's name keeps those of `http.route` too."""
+    separators = "_" if not keep_dots else "." if "." in metric else "_."
+    spelled = {label.replace(".", dot): values for label, values in left_out.items() for dot in separators}
+    return ",".join(f"{label_name(label)}!~{json.dumps(values)}" for label, values in spelled.items())

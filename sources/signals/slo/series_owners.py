@@ -105,7 +105,7 @@ class _Origins:
         self._workload = workload.partition("/")[2]
         self._histogram = histogram
         self._series = [labels for labels in all_labels if TARGET_MARK not in labels]
-        self._targets = [labels for labels in all_labels if TARGET_MARK in labels]
+        self._targets = [labels for labels in all_labels if TARGET_MARK in labels and "service.name" not in labels]
 
     def doubts(self, *, all_replicas_are_seen: bool) -> Iterator[str]:
         """Yield the reasons not to use these series."""
@@ -143,7 +143,7 @@ class _Origins:
         if len(all_labels) <= 1:
             return None
         for label in _CLUSTER_LABELS:
-            if len({labels[label] for labels in all_labels if label in labels}) > 1:
+            if len({labels[label].lower() for labels in all_labels if label in labels}) > 1:
                 return label
         return None
 

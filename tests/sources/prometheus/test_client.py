@@ -58,6 +58,16 @@ def test_a_timeout_is_sent_as_prometheus_reads_durations(
     assert [asked.query["timeout"] for asked in server.asked] == [sent, sent]
 
 
+@pytest.mark.parametrize(("header", "seconds"), [("30", 30), ("soon", 0), ("Sat, 01 Jan 2000 00:00:00 GMT", 0)])
+def test_a_refusal_says_how_long_to_wait(source: PrometheusSource, server: HttpFake, header: str, seconds: int) -> None:
+    server.script(INSTANT, Reply(status=429, headers={"Retry-After": header}))
+
+    with pytest.raises(QueryRefused) as caught:
+        source.instant("up", AT)
+
+    assert caught.value.retry_after == seconds
+
+
 def test_date_of_the_newest_answer_is_kept(source: PrometheusSource, server: HttpFake) -> None:
     server.script(INSTANT, Reply(body=success()))
     before = source.dated

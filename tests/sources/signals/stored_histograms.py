@@ -5,14 +5,18 @@ The tests of a module share the server. A label, which the policy's selector mat
 
 import math
 import re
+import shutil
+import subprocess
+from bisect import bisect_left
 from contextlib import closing
 from dataclasses import replace
+from functools import cache
 
 import numpy as np
 import promql_parser
 import pytest
 
-from bench.loads.remote_write import encode_samples, receiving_prometheus, write
+from bench.loads.remote_write import encode_native, encode_samples, receiving_prometheus, write
 from controlplane.processes import RunSandbox
 from policies.model.objectives import parse_goal
 from policies.slo.latency_objectives import WorkloadGoal
@@ -22,9 +26,10 @@ from sources.signals.slo.latency import LatencyReader
 from sources.signals.slo.latency_queries import title_of
 from sources.signals.slo.latency_readings import VALUE
 from tests.backfilled import Undated
-from tests.builders import NOW, make_pod
+from tests.builders import make_pod
 from tests.goals import LINE, policy_with
 
+NOW = 1_740_000_000.0  # in the past, since Prometheus 3 refuses samples from the future
 OTEL = "http_server_request_duration_seconds"
 ISTIO = "istio_request_duration_milliseconds"
 BOUNDS = (0.1, 0.25, 0.5, 10)
@@ -33,6 +38,15 @@ SLOW = 0.4
 _DOT = "_DOT_"
 _QUOTED_LABEL = re.compile(r'(?<![=~])"(\w+(\.\w+)+)"(?=[=!,)])')
 _SCRAPES = NOW + np.arange(-600, 121, 15) - 3
+
+
+@cache
+def is_prometheus_3():
+    """Return whether the Prometheus on PATH has labels with dots and native histograms with custom buckets."""
+    if not (program := shutil.which("prometheus")):
+        return False
+    said = subprocess.run([program, "--version"], capture_output=True, text=True, check=True)
+    return "version 2." not in said.stdout + said.stderr
 
 
 def scraped(pod, namespace="shop"):
@@ -48,7 +62,7 @@ def resource(pod, namespace="shop"):
 class _RecordingSource(Undated):
     """Notes each query's title. It refuses those that hold the text `refused`.
 
-    With `takes_dotted_labels`, it imitates Prometheus 3: a quoted label is stored under a name without dots.
+    With `takes_dotted_labels`, Prometheus 2 imitates version 3: a quoted label is stored under a name without dots.
     """
 
     def __init__(self, settings):
@@ -56,12 +70,16 @@ class _RecordingSource(Undated):
         self.titles = []
         self.refused = None
         self.takes_dotted_labels = False
+        self.lowers_case = False  # as Azure may
+
+    def stored_name(self, label):
+        return label if is_prometheus_3() else label.replace(".", _DOT)
 
     def instant(self, query, at):
-        return _with_dots(super().instant(self._checked(query), at))
+        return self._returned(super().instant(self._checked(query), at))
 
     def range(self, query, span):
-        return _with_dots(super().range(self._checked(query), span))
+        return self._returned(super().range(self._checked(query), span))
 
     def _checked(self, query):
         self.titles.append(title_of(query))
@@ -70,14 +88,18 @@ class _RecordingSource(Undated):
         if not self.takes_dotted_labels:
             return query
         promql_parser.parse(query)
-        return _QUOTED_LABEL.sub(lambda found: found[1].replace(".", _DOT), query)
+        return query if is_prometheus_3() else _QUOTED_LABEL.sub(lambda found: found[1].replace(".", _DOT), query)
+
+    def _returned(self, answer):
+        case = str.lower if self.lowers_case else str
+        return [
+            series._replace(labels={label.replace(_DOT, "."): case(value) for label, value in series.labels.items()})
+            for series in answer
+        ]
 
 
-def _with_dots(answer):
-    return [
-        series._replace(labels={label.replace(_DOT, "."): value for label, value in series.labels.items()})
-        for series in answer
-    ]
+def _scrapes(since=-math.inf, until=math.inf):
+    return [at for at in _SCRAPES.tolist() if since <= at - NOW <= until]
 
 
 class Store:
@@ -98,11 +120,22 @@ class Store:
         policy = self._policy(objectives={"histograms": histograms})
         self._reader = LatencyReader(policy, self.source, SequentialQueries())
 
-    def series(self, metric, labels, *, per_second=0.0, since=-math.inf, until=math.inf):
+    def series(self, metric, labels, *, per_second=0.0, **span):
         """Write a counter."""
-        moments = [at for at in _SCRAPES.tolist() if since <= at - NOW <= until]
+        moments = _scrapes(**span)
         samples = encode_samples((at, 1 + per_second * (at - moments[0])) for at in moments)
-        stored = {label.replace(".", _DOT): value for label, value in labels.items()}
+        self._write(metric, labels, samples)
+
+    def native(self, metric, labels, takes, *, schema=3, bounds=(), per_second=20, **span):
+        """Write such requests to a native histogram. It is exponential, unless it has `bounds`."""
+        moments = _scrapes(**span)
+        bucket = bisect_left(bounds, takes) if bounds else math.ceil(math.log2(takes) * 2**schema)
+        shape = {"schema": -53 if bounds else schema, "first": bucket, "bounds": bounds}
+        samples = (encode_native(at, [1 + per_second * (at - moments[0])], **shape) for at in moments)
+        self._write(metric, labels, b"".join(samples))
+
+    def _write(self, metric, labels, samples):
+        stored = {self.source.stored_name(label): value for label, value in labels.items()}
         write(self._url, [({"__name__": metric, "case": self._case, **stored}, samples)])
 
     def histogram(self, metric, labels, takes, *, bounds=BOUNDS, per_second=20, spelling="{:.12g}", **span):
@@ -130,7 +163,8 @@ def verdicts(reading, objective=0.25):
 
 @pytest.fixture(scope="module")
 def prometheus_url():
-    with RunSandbox() as sandbox, receiving_prometheus(sandbox) as server:
+    flags = [] if is_prometheus_3() else ["--enable-feature=native-histograms"]
+    with RunSandbox() as sandbox, receiving_prometheus(sandbox, "prometheus", *flags) as server:
         yield server.url
 
 

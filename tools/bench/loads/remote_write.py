@@ -1,7 +1,7 @@
 """Fills a real Prometheus with samples of any time, so that nobody waits for scrapes."""
 
 import struct
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 
 import requests
@@ -10,15 +10,24 @@ from controlplane.processes import RunSandbox
 from controlplane.programs.prometheus import PrometheusProcess
 
 
-def receiving_prometheus(run: RunSandbox, name: str = "prometheus") -> PrometheusProcess:
+def receiving_prometheus(run: RunSandbox, name: str = "prometheus", *flags: str) -> PrometheusProcess:
     """Return a Prometheus that scrapes nothing. It takes samples as old as half a block, so its blocks are long."""
     blocks = ("--storage.tsdb.min-block-duration=4d", "--storage.tsdb.max-block-duration=4d")
-    return PrometheusProcess(run, [], name=name, flags=("--web.enable-remote-write-receiver", *blocks))
+    return PrometheusProcess(run, [], name=name, flags=("--web.enable-remote-write-receiver", *blocks, *flags))
 
 
 def encode_samples(samples: Iterable[tuple[float, float]]) -> bytes:
     """Encode times and values, oldest first."""
     return b"".join(_message(2, b"\x09" + struct.pack("<d", value) + _time(at)) for at, value in samples)
+
+
+def encode_native(at: float, counts: Sequence[float], *, schema: int, first: int, bounds: Sequence[float]) -> bytes:
+    """Encode a sample of a native histogram, whose buckets begin at the index `first`. `bounds` are for schema -53."""
+    span = b"\x08" + _signed(first) + b"\x10" + _number(len(counts))
+    totals = b"\x11" + _doubles([sum(counts)]) + b"\x19" + _doubles([1]) + b"\x39" + _doubles([0])
+    buckets = b"\x20" + _signed(schema) + _message(11, span) + _message(13, _doubles(counts))
+    custom = _message(16, _doubles(bounds)) if bounds else b""
+    return _message(4, totals + buckets + b"\x78" + _number(round(at * 1000)) + custom)
 
 
 def encode_labels(labels: Mapping[str, str]) -> bytes:
@@ -45,6 +54,14 @@ def write_encoded(url: str, series: Iterable[bytes]) -> None:
 @lru_cache(maxsize=1024)
 def _label(pair: tuple[str, str]) -> bytes:
     return _message(1, _message(1, pair[0].encode()) + _message(2, pair[1].encode()))
+
+
+def _doubles(values: Sequence[float]) -> bytes:
+    return struct.pack(f"<{len(values)}d", *values)
+
+
+def _signed(value: int) -> bytes:
+    return _number(2 * value if value >= 0 else -2 * value - 1)
 
 
 def _time(at: float) -> bytes:

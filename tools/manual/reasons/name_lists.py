@@ -89,9 +89,13 @@ def _histograms() -> Iterator[str]:
     yield "### Latency histograms"
     yield (
         "For a [latency objective](../tasks/protect-a-service.md), Bayplan takes the first of these histograms that "
-        "measures one of the workload's pods. Micrometer exports its histogram only with `percentiles-histogram` on."
+        "measures one of the workload's pods, classic before native. OpenTelemetry's names may keep their dots. "
+        "Micrometer exports its histogram only with `percentiles-histogram` on."
     )
-    items = (f"* `{name}`: {_quoted(histogram.metrics)}" for name, histogram in KNOWN_HISTOGRAMS.items())
+    items = (
+        f"* `{name}`: {_quoted(metric for metric in histogram.metrics if '.' not in metric)}"
+        for name, histogram in KNOWN_HISTOGRAMS.items()
+    )
     yield "\n".join(items)
 
 

@@ -1,6 +1,6 @@
 """Counts the requests of a simulated cluster's pods in a real Prometheus, in the cluster's virtual time.
 
-Bayplan's queries for latency go to that server unchanged. The load of nodes and pods stays simulated.
+Bayplan's queries for latency go to that server with their text unchanged. The load of nodes and pods stays simulated.
 """
 
 import math
@@ -8,7 +8,7 @@ import struct
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 import pytest
@@ -20,9 +20,11 @@ from simulator.cluster import SimulatedCluster
 from simulator.prometheus import SimulatedPrometheus
 from simulator.samples import RunningPod, running
 from sources.prometheus.client import PrometheusSource
+from sources.prometheus.responses import Series
 from sources.signals.slo.latency_queries import title_of
 from tests.scenarios.slo.requests.exporters import Exporter, Kind, Labels
 
+_EARLIER = 60_000_000  # seconds; virtual time may be in the future, from which Prometheus 3 takes no samples
 _P99_IN_DEVIATIONS = 2.326  # of a normal distribution
 (_STALE,) = struct.unpack("<d", struct.pack("<Q", 0x7FF0000000000002))  # the NaN with which Prometheus ends a series
 
@@ -139,7 +141,7 @@ class Meter:
         samples = [sample for histogram in self._histograms.values() for sample in histogram.samples()]
         samples += [(series, _STALE) for histogram in ended for series, _ in histogram.samples()]
         # Most buckets hold the same count as their neighbours, so each count is encoded once.
-        encoded = {value: encode_samples([(now, value)]) for value in {value for _, value in samples}}
+        encoded = {value: encode_samples([(now - _EARLIER, value)]) for value in {value for _, value in samples}}
         if samples:
             write_encoded(self.url, (series + encoded[value] for series, value in samples))
 
@@ -162,6 +164,13 @@ def _asks_for_latency(query: str) -> bool:
     return title is not None and not title.startswith("cpu.")
 
 
+def _in_virtual_time(query: str, answer: Iterable[Series]) -> list[Series]:
+    later = _EARLIER if title_of(query).endswith(" times") else 0  # these values are times too
+    return [
+        series._replace(times=np.add(series.times, _EARLIER), values=np.add(series.values, later)) for series in answer
+    ]
+
+
 @contextmanager
 def metered(cluster: SimulatedCluster, traffic: Traffic, *, interval: float = 60, seed: int = 1) -> Iterator[Meter]:
     """Start a Prometheus on a free loopback port. Within the block, it answers the cluster's queries for latency."""
@@ -175,10 +184,15 @@ def metered(cluster: SimulatedCluster, traffic: Traffic, *, interval: float = 60
     ):
 
         def instant(simulated, query, at):
-            return real.instant(query, at) if _asks_for_latency(query) else simulated_instant(simulated, query, at)
+            if not _asks_for_latency(query):
+                return simulated_instant(simulated, query, at)
+            return _in_virtual_time(query, real.instant(query, at - _EARLIER))
 
         def over_span(simulated, query, span):
-            return real.range(query, span) if _asks_for_latency(query) else simulated_range(simulated, query, span)
+            if not _asks_for_latency(query):
+                return simulated_range(simulated, query, span)
+            earlier = replace(span, start=span.start - _EARLIER, end=span.end - _EARLIER)
+            return _in_virtual_time(query, real.range(query, earlier))
 
         patch.setattr(SimulatedPrometheus, "instant", instant)
         patch.setattr(SimulatedPrometheus, "range", over_span)

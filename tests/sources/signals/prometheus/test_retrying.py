@@ -118,3 +118,29 @@ def test_retries_add_at_most_a_tenth_to_the_load(share_failing, least_answered):
 
     assert count_answers(retrying(server), 2000) >= least_answered
     assert server.requests <= 2000 + 2000 // 10 + 20
+
+
+def sent_at(retry_after, asked_at):
+    """Return when queries reach a server whose first answer has a Retry-After."""
+    now = [0.0]
+    times = []
+
+    def next_error():
+        times.append(now[0])
+        return QueryRefused(429, "", retry_after=retry_after) if len(times) == 1 else None
+
+    def pause(seconds):
+        now[0] += seconds
+
+    source = RetryingSource(_Server(next_error), pause=pause, monotonic=lambda: now[0])
+    for now[0] in asked_at:
+        count_answers(source, 1)
+    return times
+
+
+@pytest.mark.parametrize(
+    ("retry_after", "expected"),
+    [(0, [0, 0.5, 15, 30, 45, 60]), (3, [0, 3, 15, 30, 45, 60]), (30, [0, 30, 45, 60]), (86_400, [0, 60])],
+)
+def test_no_query_is_sent_before_retry_after_for_up_to_a_minute(retry_after, expected):
+    assert sent_at(retry_after, asked_at=[0, 15, 30, 45, 60]) == expected

@@ -141,3 +141,26 @@ def test_a_service_says_that_some_replicas_are_undecided(store):
     assert not seen.unmeasured
     problem = declared_objectives(seen)["shop/web-0"].problem
     assert problem.startswith("some replicas are not measured: p99 is in the bucket from 200 to 300 ms")
+
+
+@pytest.mark.parametrize(
+    ("users", "probes", "expected"),
+    [(0.4, FAST, "missed"), (0.2, FAST, "met"), (FAST, 1.2, "met"), (0.2, 1.2, None)],
+)
+def test_fastapis_fine_histogram_decides_within_a_bucket_of_the_coarse_one(store, users, probes, expected):
+    fine = "http_request_duration_highr_seconds"
+    for handler, takes in {"/orders": users, "/health": probes}.items():
+        labels = scraped("web-0") | {"handler": handler}
+        store.histogram("http_request_duration_seconds", labels, takes, bounds=(0.1, 0.5, 1))
+        store.histogram(fine, scraped("web-0") | {"worker": handler}, takes, bounds=(0.1, 0.25, 0.5, 1, 1.5))
+
+    reading = store.read()
+
+    assert (verdicts(reading), bool(reading.undecided)) == ([expected], expected is None)
+
+
+def test_fastapis_fine_histogram_does_not_measure_a_service_by_its_probes(store):
+    store.histogram("http_request_duration_seconds", scraped("web-0") | {"handler": "/health"}, SLOW)
+    store.histogram("http_request_duration_highr_seconds", scraped("web-0"), SLOW)
+
+    assert "too few requests" in store.read().lack

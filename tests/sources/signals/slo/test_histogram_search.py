@@ -70,11 +70,28 @@ def test_names_and_labels_with_dots_are_read_without_probes(store, promoted):
     assert verdicts(store.read()) == ["met"]
 
 
-def test_a_native_histogram_with_dots_is_named(store):
+def test_a_policys_histogram_with_dots_is_read_without_probes(store):
     store.source.takes_dotted_labels = True
-    store.series("http.server.request.duration_seconds", {"k8s.namespace.name": "shop", "k8s.pod.name": "web-0"})
+    store.use_histograms(own={"metric": "shop.checkout.duration", "unit": "s"})
+    store.histogram("shop.checkout.duration", scraped("web-0") | {"http.route": "/orders"}, FAST)
+    store.histogram("shop.checkout.duration", scraped("web-0") | {"http.route": "/healthz"}, SLOW)
 
-    assert "a native histogram" in store.read().lack
+    assert verdicts(store.read()) == ["met"]
+
+
+def test_a_native_histogram_with_dots_is_read(store):
+    store.source.takes_dotted_labels = True
+    store.native("http.server.request.duration_seconds", {"k8s.namespace.name": "shop", "k8s.pod.name": "web-0"}, SLOW)
+
+    assert verdicts(store.read()) == ["missed"]
+
+
+def test_a_name_is_found_in_whichever_case_the_store_returns_it(store):
+    store.use_histograms(own={"metric": "Shop_seconds"})
+    store.histogram("Shop_seconds", scraped("web-0"), SLOW)
+    store.source.lowers_case = True
+
+    assert verdicts(store.read()) == ["missed"]
 
 
 def test_queries_for_dotted_labels_are_valid_and_fit_any_store():
@@ -93,15 +110,17 @@ def test_queries_for_dotted_labels_are_valid_and_fit_any_store():
     ("names", "labels", "said"),
     [
         ([f"{ISTIO}_count", f"{ISTIO}_sum"], K8S_MONITORING, "_bucket (Grafana's k8s-monitoring drops it by default)"),
-        (["http_server_requests_seconds_count"], scraped("web-0"), "no buckets: set management.metrics"),
+        (["http_server_requests_seconds_count"], scraped("web-0"), "in Spring Boot, set management.metrics"),
+        (["http_server_requests_seconds_count"], scraped("web-0"), "in Quarkus, add a MeterFilter"),
+        (["http_server_requests_seconds", "http_server_requests_seconds_count"], scraped("web-0"), "in Quarkus"),
         (["http_request_duration_seconds", "http_request_duration_seconds_count"], scraped("web-0"), "is a summary"),
         (
             ["shop_request_latency_seconds_count"],
             scraped("web-0"),
             "shop_request_latency_seconds_count, but no buckets",
         ),
-        ([OTEL], scraped("web-0"), "a native histogram"),
-        ([OTEL], PUSHED, "a native histogram"),
+        ([OTEL], scraped("web-0"), "has neither _bucket series nor"),
+        ([OTEL], PUSHED, "has neither _bucket series nor"),
         (["scrape_duration_seconds", "go_gc_duration_seconds_count"], scraped("web-0"), "has no latency histogram"),
     ],
 )

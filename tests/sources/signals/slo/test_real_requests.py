@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from sources.signals.slo.real_requests import probe_routes, unless_matched
+from sources.signals.slo.real_requests import probe_routes, probe_views, unless_matched
 from tests.sources.signals.stored_histograms import FAST, OTEL, SLOW, scraped, verdicts
 
 real_prometheus = pytest.mark.promtool, pytest.mark.slow
@@ -34,6 +34,18 @@ def test_a_route_that_only_contains_such_a_word_counts(route):
     assert not re.fullmatch(ROUTES, route)
 
 
+@pytest.mark.parametrize(
+    ("view", "is_probe"),
+    [
+        *((view, True) for view in ("shop.views.healthz", "core:health", "readiness", "shop.views.ping", "metrics")),
+        *((view, True) for view in ("shop.views.HealthCheckView", "health_check:home", "Health")),
+        *((view, False) for view in ("orders:status", "healthcare.views.index", "mental_health", "shipping", "")),
+    ],
+)
+def test_the_last_part_of_a_views_name_tells_a_probe(view, is_probe):
+    assert bool(re.fullmatch(probe_views("view")["view"], view)) == is_probe
+
+
 def test_only_the_labels_that_a_user_matches_lose_their_filter():
     left_out = probe_routes("path", "http.route", "uri", "url")
 
@@ -57,6 +69,10 @@ def marked(*cases):
         ("http_server_requests_seconds", {}, {"uri": "/q/health/ready"}),
         ("http_request_duration_seconds", {"endpoint": "metrics"}, {"exported_endpoint": "/healthz"}),
         ("http_request_duration_seconds", {}, {"handler": "/metrics"}),
+        ("http_request_duration_seconds", {"handler": "/patients/{id}/health"}, {"handler": "HealthHandler"}),
+        ("flask_http_request_duration_seconds", {"endpoint": "health"}, {"exported_endpoint": "main.healthz"}),
+        ("django_http_requests_latency_seconds_by_view_method", {}, {"view": "shop.views.healthz"}),
+        ("rails_request_duration_seconds", {}, {"controller": "api/v1/health"}),
         ("rails_request_duration_seconds", {}, {"controller": "rails/health"}),
         ("django_http_requests_latency_seconds_by_view_method", {}, {"view": "prometheus-django-metrics"}),
         ("rpc_server_duration_seconds", {}, {"rpc_method": "/grpc.health.v1.Health/Watch"}),

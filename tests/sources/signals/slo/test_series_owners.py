@@ -2,8 +2,7 @@
 
 import pytest
 
-from tests.builders import NOW
-from tests.sources.signals.stored_histograms import FAST, ISTIO, OTEL, SLOW, resource, scraped, verdicts
+from tests.sources.signals.stored_histograms import FAST, ISTIO, NOW, OTEL, SLOW, resource, scraped, verdicts
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]
 COLLECTOR = scraped("collector-0") | {"instance": "10.0.0.9:8889"}
@@ -186,3 +185,10 @@ def test_a_namesake_is_noticed_where_only_target_info_names_the_cluster(store):
 
     assert verdicts(reading) == [None]
     assert "match the label k8s_cluster_name" in reading.lack
+
+
+@pytest.mark.parametrize("label", ["service_name", "service.name"])
+def test_a_scraped_service_is_no_collector_in_either_spelling(store, label):
+    send(store, scraped("web-0"), SLOW, {label: "storefront"})
+
+    assert verdicts(store.read()) == ["missed"]
