@@ -109,13 +109,10 @@ def _admit(installation: InstallationReader, namespace: str, pod: Raw) -> Raw | 
 
 
 def _as_new(raw: Raw) -> Raw:
-    spec = {key: value for key, value in raw["spec"].items() if key not in _SET_LATER}
+    spec = {key: value for key, value in without_preference(raw["spec"]).items() if key not in _SET_LATER}
     annotations = dict(raw["metadata"].get("annotations") or {})
-    for key in (REPLACES, MOVED_BECAUSE):
+    for key in (STEERED_TO, REPLACES, MOVED_BECAUSE):
         annotations.pop(key, None)
-    if annotations.pop(STEERED_TO, None):
-        own = without_preference(spec.get("affinity"))
-        spec["affinity"] = {kind: terms for kind, terms in own.items() if any(terms.values())} or None
     metadata = {
         "generateName": "bayplan-probe-",
         "labels": raw["metadata"].get("labels") or {},

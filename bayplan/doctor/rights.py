@@ -183,7 +183,7 @@ def _webhook_rights(container: InstalledContainer, own: str) -> Iterator[NeededR
 
 
 def _steering_rights(container: InstalledContainer, policy: Policy, own: str) -> Iterator[NeededRight]:
-    yield from _rights("list watch", "evictionrecords.bayplan.dev", namespace=own)
+    yield from _rights("list watch", "evictionrecords.bayplan.dev", "deschedulerreports.bayplan.dev", namespace=own)
     yield from _rights("get create patch delete", _LEASES, namespace=own)
     yield NeededRight("get", "pods", own)
     if not container.option("--tls-dir"):

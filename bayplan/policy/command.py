@@ -323,7 +323,7 @@ def _overview(policy_: Policy) -> Table:
         "plans": _plans(policy_),
     }
     if policy_.steers_by_webhook:
-        rows["nodes filtered out"] = "none: the webhook places only the replacements of moved pods"
+        rows["nodes filtered out"] = "none: the webhook only adds preferences"
     unused = ("resources", "objectives", "nodes filtered out") if signals.source == "none" else ()
     for setting, value in rows.items():
         if setting not in unused:

@@ -3,7 +3,7 @@
 1. Read the cluster and its signals, follow up on earlier moves (`past_moves.py`), and choose new ones (`choosing.py`).
 2. Share the measurements with the other parts of the process.
 3. Start the chosen moves (`acting.py`). Each is checked once more on fresh state (`rechecking.py`).
-4. Ask the planner for what single moves cannot do.
+4. Ask the planner for what single moves cannot do, and find the nodes that services' new pods should avoid.
 5. Record what would move in the namespaces that are only observed.
 6. Remember the nodes on which nothing could move, and in a single run wait for the surges.
 7. Report the result: in the log, as Events, as metrics and in the DeschedulerReport.
@@ -56,6 +56,7 @@ from policies.eviction.swaps import stuck_proposals
 from policies.explain.situation import find_overloads
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.placement.avoided_nodes import find_avoided_nodes
 from policies.rules.analysis import SignalAnalysis, overloaded_nodes
 from policies.rules.slo.replicas import cpu_use
 from policies.scope import uses_enrolment
@@ -63,9 +64,11 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import Outcome, Refusal, Scope
 from policies.values.indexer import select
 from policies.values.pods import Pod
+from policies.values.resources import CPU
 from policies.values.status import CauseKind, State, Status
 from sources.kube.api import ask_server_time
 from sources.kube.leases import leases_path
+from sources.kube.report.avoided_nodes import encode_avoided_nodes
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR
 
@@ -88,6 +91,7 @@ class _Run:
 
     # Later steps fill these in. "Unlisted" are the namespaces outside `enforce`, whose moves are only recorded.
     passed_over: tuple[Outcome, ...] = ()  # why listed pods stay on the overloaded nodes that were not searched
+    avoided_nodes: str = ""  # for the webhook, as the report stores them
     attempts: tuple[EvictionAttempt, ...] = ()
     unlisted_outcomes: tuple[Outcome, ...] = ()
     unlisted_attempts: tuple[EvictionAttempt, ...] = ()
@@ -140,6 +144,7 @@ class Cycle:
         self._publish_measurements(run)
         self._evict(run, patience)
         self._request_plans(run)
+        self._find_avoided_nodes(run)
         self._record_observed_moves(run)
         self._remember_stuck_nodes(run)
         self._await_surges(run, surge_wait)
@@ -287,6 +292,19 @@ class Cycle:
         if state.policy.keeps_planner_ready or choice.swaps or self._deps.gate.plan or self.shared.shares:
             self._requester.serve(choice.outcomes, choice.swaps, state, loaded, at=at)
 
+    def _find_avoided_nodes(self, run: _Run) -> None:
+        """Find the nodes on which services are known to miss, so that the webhook can keep their new pods away."""
+        state = run.state
+        if not (state.policy.steers_by_webhook and state.policy.protects_services) or not state.analysis or state.mixed:
+            return
+        with self._signals.turn():
+            nodes = find_avoided_nodes(
+                state.context(own_namespace=self._deps.own_namespace),
+                cpu_use(state.analysis.saturation),
+                measure=lambda pods: self._signals.use_of(pods, state, run.loaded).use.get(CPU, {}),
+            )
+        run.avoided_nodes = encode_avoided_nodes(nodes, now=state.cluster.now)
+
     def _record_observed_moves(self, run: _Run) -> None:
         """Record what would move in the namespaces that `enforce` does not list.
 
@@ -361,7 +379,7 @@ class Cycle:
         new_records = [attempt.record for attempt in attempts if attempt.record is not None]
         count_totals = partial(self._totals.count, state=state, written=(*new_records, *ended_surges))
         with self._timed("tell"):
-            self._report(result, state, outcomes, count_totals)
+            self._report(result, run, outcomes, count_totals)
         return result
 
     def _status(self, state: CycleState, outcomes: tuple[Outcome, ...], *, acted: bool) -> Status:
@@ -372,8 +390,9 @@ class Cycle:
         self._deps.stops.note(automatic_stops(context), at=self._deps.clock.monotonic())
         return status_of(state, context, outcomes, denied=self._right.check(context))
 
-    def _report(self, result: CycleResult, state: CycleState, outcomes: Iterable[Outcome], count: Count) -> None:
+    def _report(self, result: CycleResult, run: _Run, outcomes: Iterable[Outcome], count: Count) -> None:
         deps = self._deps
+        state = run.state
         self._decision_log.log(result)
         self._write_events(result, state)
         context = state.context(own_namespace=deps.own_namespace)
@@ -385,6 +404,7 @@ class Cycle:
                 count=count,
                 sightings=self._chooser.encode_sightings(outcomes, state.policy),
                 tolerances=self._tolerances.annotation if state.policy.learns_tolerances else "",
+                avoided_nodes=run.avoided_nodes,
             )
             deps.metrics.totals.show(deps.reporter.daily, now=result.at)
 

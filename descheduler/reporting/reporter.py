@@ -35,6 +35,7 @@ from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.custom_resources import encode_plan_status
 from sources.kube.decode.fields import rfc3339, unix_seconds, unix_seconds_or_none
+from sources.kube.report.avoided_nodes import AVOIDED_NODES
 from sources.kube.report.consolidation import encode_closed, encode_consolidation
 from sources.kube.report.misplaced_since import MISPLACED_SINCE, decode_sightings
 from sources.kube.report.prometheus_usage import RUN_USAGE, decode_run_usage, encode_run_usage
@@ -122,13 +123,14 @@ class Reporter:
         consolidating: bool = True,
         sightings: str = "",
         tolerances: str | None = None,
+        avoided_nodes: str = "",
         count: Count | None = None,
     ) -> bool:
         """Replace the last run and update the totals. Return False if the write failed, which is not fatal.
 
         Unless `consolidating` is set, what an earlier policy found about consolidation is removed. `sightings` comes
         from `encode_sightings`, and `tolerances` from `encode_tolerances`; None keeps the stored ones.
-        `count` updates the daily totals.
+        `avoided_nodes` comes from `encode_avoided_nodes`. `count` updates the daily totals.
         """
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
@@ -137,7 +139,8 @@ class Reporter:
             kept = {name: value for name, value in status.items() if consolidating or name != _CONSOLIDATION}
             return kept | run | state
 
-        notes = {MISPLACED_SINCE: sightings} | ({} if tolerances is None else {TOLERANCES: tolerances})
+        notes = {MISPLACED_SINCE: sightings, AVOIDED_NODES: avoided_nodes}
+        notes |= {} if tolerances is None else {TOLERANCES: tolerances}
         return self._change(change, notes, counted=partial(with_totals, count=count, now=result.at) if count else dict)
 
     def write_status(self, new: Status) -> bool:
@@ -247,7 +250,7 @@ def _annotated(report: dict[str, Any], notes: Mapping[str, str]) -> dict[str, An
     """Set annotations, or remove those that are empty. Sightings give up their end if not all fit."""
     metadata = dict(report.get("metadata") or {})
     merged = {**(metadata.pop("annotations", None) or {}), **notes}
-    room = _MOST_NOTED - len(merged.get(TOLERANCES, "")) - len(merged.get(DAILY_TOTALS, ""))
+    room = _MOST_NOTED - sum(len(merged.get(key, "")) for key in (TOLERANCES, DAILY_TOTALS, AVOIDED_NODES))
     merged[MISPLACED_SINCE] = merged[MISPLACED_SINCE][: max(0, room)]
     annotations = {key: text for key, text in merged.items() if text or key not in notes}
     return report | {"metadata": metadata | ({"annotations": annotations} if annotations else {})}

@@ -444,8 +444,8 @@ class Steering(Section):
 
     by: Literal["extender", "webhook"] = Field(
         default="extender",
-        description="Which component does it. The chart sets this from your layout. The webhook leaves other new pods "
-        "alone, and reserves no capacity for plans.",
+        description="Which component does it. The chart sets this from your layout. The webhook filters no nodes, "
+        "and reserves no capacity for plans.",
     )
     gates: Flag = Field(
         default=False,  # a gated pod waits for Bayplan

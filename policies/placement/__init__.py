@@ -8,4 +8,5 @@ Read `filter.py` first. `prioritize.py` and `preempt.py` answer kube-scheduler's
 * `sampling.py` and `preferred_nodes.py` decide when a pod should try a node outside kube-scheduler's sample.
 * `immovable_pods.py` and `packing.py` draw new pods to the nodes that consolidation wants to keep.
 * `steering.py` decides for the steering webhook, and `move_causes.py` says why a pod moved.
+* `avoided_nodes.py` finds the nodes that the webhook keeps a service's new pods from.
 """

@@ -6,6 +6,7 @@ from typing import Final
 from policies.eviction.reservations import Reservation, ReservedNodes
 from policies.model.policy import Policy
 from policies.placement.move_causes import describe_cause
+from policies.scope import kind_of, workload_of
 from policies.values.pods import Pod
 from policies.values.steering import MOST_PREFERRED, ROLLS_BACK, STEERED_TO, Preference
 from policies.values.surges import ROLLBACK_LASTS, SurgePhase
@@ -42,6 +43,11 @@ def preference_for(
         replaces=own.record.pod,
         cause=describe_cause(own.record, policy),
     )
+
+
+def workload_key(pod: Pod) -> str:
+    """Return a name such as `Deployment shop/web`, which the pods of all revisions share."""
+    return f"{kind_of(pod)} {workload_of(pod)}"
 
 
 def node_to_nominate(pod: Pod, reservations: Collection[Reservation]) -> str | None:

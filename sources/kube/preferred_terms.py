@@ -14,7 +14,7 @@ take them for the owner's preferences. Karpenter's source heeds only a pod's hea
 owner's there.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from policies.values.steering import GATE, MOVED_BECAUSE, REPLACES, STEERED_TO, NodeTerm, Preference
@@ -22,6 +22,7 @@ from policies.values.steering import GATE, MOVED_BECAUSE, REPLACES, STEERED_TO, 
 _Raw = Mapping[str, Any]
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 # True of every node. A term has no name, and a pod's affinity cannot be edited afterwards.
+_OWNERS_COPIES: Final = 4  # an avoided node then trails by 160 points
 _SIGNATURE: Final = {"key": "metadata.name", "operator": "NotIn", "values": ["added-by.bayplan.dev"]}
 
 
@@ -43,10 +44,29 @@ def with_preference(affinity: _Raw | None, preference: Preference) -> dict[str, 
     return _with_terms(affinity or {}, [*own, *map(_encode, added)])
 
 
-def without_preference(affinity: _Raw | None) -> dict[str, Any]:
-    """Return a steered pod's affinity as its owner wrote it."""
-    own = [term for term in _terms_of(affinity) if _SIGNATURE not in (term["preference"].get("matchFields") or ())]
-    return _with_terms(affinity or {}, own)
+def with_avoidance(affinity: _Raw | None, nodes: Sequence[str]) -> dict[str, Any]:
+    """Return a pod's affinity with a term for all other nodes than these.
+
+    The owner's terms would dilute it. So they are repeated for those other nodes, which keeps their order.
+    """
+    own = _terms_of(affinity)
+    # A requirement on a field takes only one value.
+    others = [{"key": "metadata.name", "operator": "NotIn", "values": [node]} for node in nodes]
+    added = []
+    for term in (*own * _OWNERS_COPIES, {"weight": 1, "preference": {}}):
+        fields = [*(term["preference"].get("matchFields") or ()), *others, _SIGNATURE]
+        added.append({**term, "preference": {**term["preference"], "matchFields": fields}})
+    return _with_terms(affinity or {}, [*own, *added])
+
+
+def without_preference(spec: _Raw) -> _Raw:
+    """Return a pod's spec with the affinity that its owner wrote."""
+    terms = _terms_of(spec.get("affinity"))
+    own = [term for term in terms if _SIGNATURE not in (term["preference"].get("matchFields") or ())]
+    if len(own) == len(terms):
+        return spec
+    kinds = _with_terms(spec["affinity"], own).items()
+    return {**spec, "affinity": {kind: rules for kind, rules in kinds if rules and any(rules.values())} or None}
 
 
 def _encode(term: NodeTerm) -> _Raw:

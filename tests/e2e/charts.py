@@ -20,9 +20,10 @@ CHART = DEPLOY / "chart"
 RELEASE = "92ad70f0"  # 0.3.0
 # What each service's account may list and watch since that release, as API group, resource and place. It gains no more.
 NEW_READS = {
-    "bayplan-descheduler": ("", "services", "cluster"),
-    "bayplan-webhook": ("", "services", "cluster"),
-    "bayplan-steering": ("bayplan.dev", "evictionholds", "own"),
+    ("bayplan-descheduler", "", "services", "cluster"),
+    ("bayplan-webhook", "", "services", "cluster"),
+    ("bayplan-steering", "bayplan.dev", "evictionholds", "own"),
+    ("bayplan-steering", "bayplan.dev", "deschedulerreports", "own"),
 }
 # Reading the API server's OpenAPI documents takes Helm over a third of its time. Tests of whole installations keep it.
 UNVALIDATED = "--disable-openapi-validation"

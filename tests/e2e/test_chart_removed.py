@@ -125,9 +125,9 @@ class Release:
 def upgraded_rights(old):
     """Return the rights that the release's objects grant, and those that an upgrade adds."""
     rights = granted([*old.values()])
-    for account in rights.keys() & NEW_READS:
-        _, resource, place = NEW_READS[account]
-        rights[account] |= {(resource, verb, place) for verb in ("list", "watch")}
+    for account, _, resource, place in NEW_READS:
+        if account in rights:
+            rights[account] |= {(resource, verb, place) for verb in ("list", "watch")}
     return rights
 
 

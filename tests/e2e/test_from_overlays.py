@@ -79,9 +79,7 @@ def test_rendered_chart_updates_the_overlay_in_place_and_narrows_its_rights(plan
     assert all(is_inert(after[key]) for key in before.keys() - rendered.keys())
     wait_until(lambda: may_evict_in(plane) == {"shop"}, "the narrower right", seen=lambda: may_evict_in(plane))
     gained = {(key[0], *right) for key, now in rights_by_account(plane).items() for right in now - rights[key]}
-    assert gained <= {
-        (account, *read[:2], verb, "*") for account, read in NEW_READS.items() for verb in ("list", "watch")
-    }
+    assert gained <= {(*read[:3], verb, "*") for read in NEW_READS for verb in ("list", "watch")}
 
 
 @pytest.mark.long_installation

@@ -89,7 +89,7 @@ def test_helm_grants_what_the_table_says_and_no_more_than_the_last_release(serve
 
     server.install(by_helm(f"preset=recommended-v2,layout=webhook,enforce={{}},{values}", released_chart))
     gained = {(account, row) for account, row in allowed if server.ask(account, TABLE[row])}
-    assert gained <= {(account, "list Services") for account, read in NEW_READS.items() if "services" in read}
+    assert gained <= {(account, "list Services") for account, *read in NEW_READS if "services" in read}
 
 
 @pytest.mark.parametrize("name", BY_LIST)

@@ -17,8 +17,9 @@ from launching.webhook import drains_installed, serving
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.surges import Surge, SurgePhase
-from sources.kube.custom_resources import encode_record
+from sources.kube.custom_resources import API_VERSION, encode_record
 from sources.kube.leases import RESERVATIONS
+from sources.kube.report.avoided_nodes import AVOIDED_NODES, encode_avoided_nodes
 from tests.e2e.components import component
 from tests.e2e.drain_cases import DrainCase
 from tests.e2e.placing import granted
@@ -121,6 +122,23 @@ def test_a_hot_pod_surges_to_the_checked_node(case, policy):
 
     assert (case.landing(), case.scene.evicted()) == (case.calm, [name_of(case.old)])
     assert case.calm in case.nominations(case.replacement())
+
+
+def test_rollout_avoids_the_node_on_which_a_service_misses(case):
+    case.lay_out(requested=1)
+    case.request(case.source, 2)
+    avoided = encode_avoided_nodes({f"Deployment {case.scene.namespace}/web": [case.busy, "gone"]}, now=time.time())
+    metadata = {"name": "descheduler", "annotations": {AVOIDED_NODES: avoided}}
+    case.scene.api.create(REPORTS, {"apiVersion": API_VERSION, "kind": "DeschedulerReport", "metadata": metadata})
+    time.sleep(1)  # the replicas do not acknowledge a report
+
+    case.edit("web", replicas=3, template={"metadata": {"annotations": {"release": "next"}}})
+
+    def new_nodes():
+        nodes = [node_of(pod) for pod in case.scene.pods() if "release" in pod["metadata"].get("annotations", {})]
+        return len(nodes) == 3 and all(nodes) and set(nodes)
+
+    assert case.wait(new_nodes, "the rollout") == {case.source, case.calm}
 
 
 def test_review_from_another_client_changes_nothing_and_learns_nothing(case):

@@ -55,7 +55,7 @@ def test_a_steered_pods_preference_is_not_taken_for_its_owners():
         merged(STEERED, {"metadata": {"annotations": None}}),
     )
 
-    assert PODS.decode(STEERED).constraints == PODS.decode(plain).constraints != PODS.decode(unmarked).constraints
+    assert PODS.decode(STEERED).constraints == PODS.decode(plain).constraints == PODS.decode(unmarked).constraints
 
 
 def test_a_claimed_move_is_not_claimed_again():

@@ -3,7 +3,7 @@
 Read `pods.py` first: it asks `policies/placement/steering.py` whether a new pod is an awaited replacement. See
 docs/design/moves.md.
 
-* `moves.py` follows the reservations and the rollbacks.
+* `moves.py` follows the reservations, the rollbacks, and the nodes that a service's other new pods avoid.
 * `claims.py` lets only one pod have each reservation.
 * `sources/kube/preferred_terms.py` writes the node affinity.
 * `gates.py` lifts the pod's scheduling gate, if it has one.

@@ -1,7 +1,7 @@
 """The moves that wait for a replacement or are rolled back, as one replica knows them and says so in its Lease."""
 
 import threading
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from policies.eviction.reservations import Reservation
@@ -10,6 +10,7 @@ from sources.kube.holds import holds_of
 from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming, WatchSettings
 from sources.kube.leases import RESERVATIONS, SCHEDULERS, encode_enforce
 from sources.kube.listing import records_of
+from sources.kube.report.avoided_nodes import AvoidedNodes, avoided_nodes_of
 from sources.kube.rollbacks import OpenRollbacks
 from webhook.reviewer import ReviewerDependencies
 
@@ -17,13 +18,17 @@ _LOOK_EVERY: Final = 1.0
 
 
 class OpenMoves:
-    """Follows the eviction records. The caller starts or steps `watch`, and the watch of the holds."""
+    """Follows the eviction records and the report. The caller starts or steps `watch`, and the watch of the holds."""
 
     def __init__(self, deps: ReviewerDependencies) -> None:
-        settings = WatchSettings(kinds=(records_of(deps.namespace),), clock=deps.clock, health=deps.health)
+        self._reports = avoided_nodes_of(deps.namespace)
+        settings = WatchSettings(
+            kinds=(records_of(deps.namespace), self._reports), clock=deps.clock, health=deps.health
+        )
         self.watch = ClusterWatch(deps.api, settings=settings, on_change=self._heard)
         self._policy = deps.policy
         self._reservations: tuple[Reservation, ...] = ()  # replaced as a whole, so that readers need no lock
+        self._avoided = AvoidedNodes()
         self.rollbacks = OpenRollbacks()
         pace = ReflectorTiming(clock=deps.clock)
         self._holds = Reflector(deps.api, holds_of(deps.namespace), self._heard_hold, pace=pace)
@@ -50,6 +55,11 @@ class OpenMoves:
         now = self.watch.server_time.now()
         return [reservation for reservation in self._reservations if now < reservation.until] if self.steers else []
 
+    def avoided_nodes(self, workload: str) -> Sequence[str]:
+        """Return the nodes that the descheduler has lately told a workload's new pods to avoid."""
+        avoided = self._avoided
+        return avoided.nodes.get(workload, ()) if self.watch.server_time.now() < avoided.until and self.steers else ()
+
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations of the replica's Lease. The descheduler waits for them before it begins a move."""
         listed = encode_enforce(self._policy.current.policy.enforce)
@@ -71,6 +81,9 @@ class OpenMoves:
         self.rollbacks.heard(before, after, now=self.watch.server_time.now())
 
     def _heard(self, change: ObjectChange) -> None:
+        if change.kind == self._reports.name:
+            self._avoided = change.after or AvoidedNodes()
+            return
         name = (change.after or change.before).name
         now = self.watch.server_time.now()
         self.rollbacks.heard(change.before, change.after, now=now)

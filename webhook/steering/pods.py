@@ -10,7 +10,7 @@ import orjson
 from prometheus_client import Counter
 
 from policies.eviction.reservations import Reservation
-from policies.placement.steering import awaiting, preference_for
+from policies.placement.steering import awaiting, preference_for, workload_key
 from policies.values.pods import Pod
 from policies.values.steering import GATE, PROBE_ANSWERED, PROBE_EVENT, ROLLS_BACK, Preference
 from policies.values.surges import Rollback
@@ -18,7 +18,7 @@ from sources.kube.api import ApiError, TimedApi
 from sources.kube.decode.pods import controller_of
 from sources.kube.gates import may_lift_gates
 from sources.kube.heartbeats import Replica, ReplicaLease
-from sources.kube.preferred_terms import steered_fields
+from sources.kube.preferred_terms import steered_fields, with_avoidance
 from webhook.reviewer import Response, ReviewerDependencies, Task
 from webhook.steering.claims import Claims
 from webhook.steering.gates import GateController
@@ -47,7 +47,7 @@ class PodReviewer:
         self._gated_for: set[tuple[str, Rollback]] = set()
         self._answers = Counter(
             "bayplan_webhook_pods",
-            "New pods by answer: unchanged, steered, gated or failed.",
+            "New pods by answer: unchanged, steered, avoiding, gated or failed.",
             ("answer",),
             registry=deps.registry,
         )
@@ -62,12 +62,13 @@ class PodReviewer:
         if raw["kind"]["kind"] != "Pod":
             return self._answer_probe(raw)
         pod = _decode_new_pod(raw, now=self._clock.now())
-        if not raw.get("dryRun") and (old := self._claim_rollback(pod)) is not None:
+        if raw.get("dryRun") or not self._serves(pod.namespace):
+            return self._pass("unchanged")
+        if (old := self._claim_rollback(pod)) is not None:
             self._answers.labels("gated").inc()
             return _patched(_gate_for_rollback(raw["object"], old))
-        found = [] if raw.get("dryRun") else self._claims.unclaimed(awaiting(pod, self._moves.reservations()))
-        if not found or not self._serves(pod.namespace):
-            return self._pass("unchanged")
+        if not (found := self._claims.unclaimed(awaiting(pod, self._moves.reservations()))):
+            return self._avoid(raw["object"], pod)
         # Even a StatefulSet's pod claims: if a later admission step refuses our patch, the next try passes unchanged.
         return partial(self._claim, raw["object"], pod, found, until=self._clock.monotonic() + _CLAIM_WITHIN)
 
@@ -105,7 +106,7 @@ class PodReviewer:
         """
         now = self._clock.now()
         waiting = [found for found in self._moves.rollbacks.awaiting(pod, now=now) if found not in self._gated_for]
-        if not waiting or pod.node is not None or not self._serves(pod.namespace):
+        if not waiting or pod.node is not None:
             return None
         self._gated_for = {found for found in self._gated_for if now < found[1].until} | {waiting[0]}
         return waiting[0][0]
@@ -126,7 +127,7 @@ class PodReviewer:
             _LOG.warning("the replacement of %s/%s is not steered: %s", pod.namespace, found[0].record.pod, error)
             return self._pass("failed")
         if own is None:
-            return self._pass("unchanged")
+            return self._avoid(raw, pod)
         return self._steer(raw, pod, own, can_lift=own.record.surging and self._can_lift(pod, until))
 
     def _can_lift(self, pod: Pod, until: float) -> bool:
@@ -143,19 +144,26 @@ class PodReviewer:
         _LOG.info("the replacement of %s/%s prefers %s", pod.namespace, own.record.pod, preference.node)
         return _patched(_changes(raw, preference))
 
+    def _avoid(self, raw: _Raw, pod: Pod) -> Response:
+        if pod.node is not None or not (nodes := self._moves.avoided_nodes(workload_key(pod))):
+            return self._pass("unchanged")
+        self._answers.labels("avoiding").inc()
+        return _patched({"/spec/affinity": with_avoidance(raw["spec"].get("affinity"), nodes)})
+
     def _pass(self, answer: str) -> Response:
         self._answers.labels(answer).inc()
         return {"allowed": True}
 
 
 def _decode_new_pod(request: _Raw, *, now: float) -> Pod:
-    """Decode what tells a replacement. A new pod has no UID or creation time yet, and usually no name."""
+    """Decode what tells a replacement or a service's pod. A new pod has no UID yet, and usually no name."""
     metadata = request["object"]["metadata"]
     spec = request["object"]["spec"]
     return Pod(
         namespace=request["namespace"],
         name=metadata.get("name") or "",
         uid="",
+        labels=metadata.get("labels") or {},
         owner=controller_of(metadata),
         node=spec.get("nodeName") or None,
         gated=bool(spec.get("schedulingGates")),

@@ -20,7 +20,6 @@ from policies.values.health import OOM_KILLED, ContainerHealth, PodCondition, Po
 from policies.values.pods import GATED, NOT_IN_SAMPLE, DeviceClaim, NodeVolume, Owner, Phase, Pod
 from policies.values.resources import CPU, MEMORY, NOTHING, Resources, total, whole
 from policies.values.state_signs import CLIENT_SIDECARS, STORE_PORTS, sign_in_name, strongest_sign
-from policies.values.steering import STEERED_TO
 from policies.values.stray_objectives import annotations_to_keep
 from policies.values.surges import DELETION_COST, DETACHED, MOVE, MOVE_DEADLINE, Detachment
 from policies.values.work_signs import COSTLY_TO_DELETE, Program, find_work_word
@@ -83,8 +82,8 @@ def decode_pod(raw: _Raw) -> Pod:
     pod = _draft(metadata, spec, status)
     _read_protections(pod, metadata, spec)
     pod.gated = bool(spec.get("schedulingGates"))
-    if STEERED_TO in pod.annotations:
-        spec = {**spec, "affinity": without_preference(spec.get("affinity"))}
+    if "affinity" in spec:
+        spec = without_preference(spec)
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.soft_spread = has_soft_spread(spec)
     running = _running_containers(spec)

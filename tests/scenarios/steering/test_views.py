@@ -135,7 +135,7 @@ def test_policy_check_promises_no_refusals_and_no_enrolment(tmp_path):
 
     text = run("policy", "check", policy)
 
-    assert all(words in text for words in ("none: the webhook places only", "What may act, in shop", "and a gate"))
+    assert all(words in text for words in ("none: the webhook only adds", "What may act, in shop", "and a gate"))
     assert not any(words in text for words in ("enrol", "delete pods"))
 
 

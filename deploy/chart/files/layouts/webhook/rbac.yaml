@@ -17,6 +17,10 @@ rules:
 - apiGroups: [bayplan.dev]
   resources: [evictionrecords]
   verbs: [list, watch]
+# To see which nodes a service's new pods should avoid.
+- apiGroups: [bayplan.dev]
+  resources: [deschedulerreports]
+  verbs: [list, watch]
 # For its heartbeat, and to assign each move to one new pod.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

@@ -1,4 +1,4 @@
-# Has the API server show the webhook each new pod that could be a replacement. Delete this object first: no pod is then changed.
+# Has the API server show the webhook each new pod of a controller. Delete this object first: no pod is then changed.
 # The webhook adds a secret path. It, or cert-manager, also adds the caBundle.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
