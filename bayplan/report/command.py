@@ -23,6 +23,7 @@ from policies.totals.wording import USUAL_DAYS
 from sources.kube.api import Forbidden
 from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import get_page
+from sources.kube.report.slo_limits import decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS
 from sources.output_files import write_whole
 
@@ -61,7 +62,7 @@ def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace:
         stored = installation.find(reports_path(namespace, reporter.NAME)) or {}
         now = installation.clock.now()
         lists_moves = stored and (output != "json" or html is not None)
-        history = _read_history(installation) if lists_moves else None
+        history = _read_history(installation, stored) if lists_moves else None
     if (asked := parse_since(since, now=now)) > now:
         raise click.UsageError(f"expected a --since in the past, got {since!r}")
     if (period := period_in(stored, now=now, asked=asked)) is None:
@@ -76,12 +77,12 @@ def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace:
             echo(*report_lines(period, history))
 
 
-def _read_history(installation: InstallationReader) -> MoveHistory:
+def _read_history(installation: InstallationReader, stored: Mapping[str, Any]) -> MoveHistory:
     """Read the EvictionRecords. The totals are worth showing without them, so a failure is only noted."""
     namespace = installation.namespace
     store = LedgerStore(installation.api, namespace=namespace, writer="", clock=installation.clock)
     try:
-        return MoveHistory(records=store.read().records)
+        return MoveHistory(records=store.read().records, services=decode_tolerances(stored).services)
     except LedgerUnreadable as error:
         if isinstance(error.__cause__, Forbidden):
             return MoveHistory(why_unread=f"you may not list evictionrecords in the namespace {namespace}")

@@ -1,21 +1,33 @@
 """Chooses the moves that a report lists, from the EvictionRecords that still exist."""
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 
 from policies.eviction.benefit import describe_effect, verdict_of
+from policies.rules.slo.backoff import service_keys
 from policies.totals.moves import count_moves
 from policies.totals.wording import Balance, in_utc
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verdict
 from policies.values.formatting import format_count
+from policies.values.tolerances import Service
 from policies.values.totals import Figure
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MoveHistory:
-    """The records that still exist, or else why they could not be read."""
+    """The records that still exist, or else why they could not be read, and how the services are doing now."""
 
     records: tuple[EvictionRecord, ...] = ()
     why_unread: str = ""
+    services: Mapping[str, Service] = field(default_factory=dict)
+
+    def misses_now(self, record: EvictionRecord) -> bool:
+        """Return whether the service that a move was for misses its objective now."""
+        missing = (name for name, service in self.services.items() if service.missing)
+        if record.for_services:
+            return any(service_keys(name).keys() & record.for_services.keys() for name in missing)
+        workload = record.workload and f"{record.namespace}/{record.workload.name}"
+        return (record.slack or 0.0) < 0 and workload in missing
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -49,7 +61,7 @@ def list_moves(history: MoveHistory, balance: Balance, *, start: float, most: in
     # Observed moves are counted by their cause, so their total cannot be compared with the number of records.
     if not balance.observed and total > len(on_record):
         notes.append(f"The EvictionRecords of {format_count(total - len(on_record), 'other move')} have expired.")
-    return [_describe(record) for record in chosen], notes
+    return [_describe(record, misses_now=history.misses_now(record)) for record in chosen], notes
 
 
 def _moves_on_record(history: MoveHistory, *, start: float, observed: bool) -> list[EvictionRecord]:
@@ -71,7 +83,7 @@ def _importance(record: EvictionRecord) -> tuple[bool, bool, float]:
     return record.has_gap, bool(_result(record)), record.at
 
 
-def _describe(record: EvictionRecord) -> Move:
+def _describe(record: EvictionRecord, *, misses_now: bool) -> Move:
     is_observed = record.state is RecordState.OBSERVED
     destination = record.destination if is_observed else record.verification.node
     return Move(
@@ -79,20 +91,20 @@ def _describe(record: EvictionRecord) -> Move:
         pod=f"{record.namespace}/{record.pod}",
         route=f"from {record.node} to {destination}" if destination else f"from {record.node}",
         reason=record.reason,
-        result=_result(record),
+        result=_result(record, misses_now=misses_now),
     )
 
 
-def _result(record: EvictionRecord) -> str:
+def _result(record: EvictionRecord, *, misses_now: bool = False) -> str:
     if record.state is RecordState.OBSERVED:
         return "Would have caused downtime." if record.has_gap else ""
     if not record.counts:
         return "Rolled back: the old pod stayed."
     downtime = "Caused downtime." if record.has_gap else ""
-    return f"{_effect(record)} {downtime}".strip()
+    return f"{_effect(record, misses_now=misses_now)} {downtime}".strip()
 
 
-def _effect(record: EvictionRecord) -> str:
+def _effect(record: EvictionRecord, *, misses_now: bool) -> str:
     seen = record.verification
     if record.is_restart and seen.landing is not Landing.TIMED_OUT:
         return "Restarted."
@@ -102,7 +114,9 @@ def _effect(record: EvictionRecord) -> str:
     words = "Helped" if verdict is Verdict.HELPED else "Did not help"
     if seen.landing in {Landing.RETURNED, Landing.TIMED_OUT}:
         return f"{words}: {seen.landing.in_words}."
+    if verdict is Verdict.HELPED and misses_now:
+        return "Helped at first, but the service misses its objective now."
     if seen.benefit is None:
         return f"{words}."
-    so_far = "" if seen.benefit.final else " so far"
+    so_far = "" if seen.benefit.final or (record.for_services and verdict is Verdict.HELPED) else " so far"
     return f"{words}{so_far}: {describe_effect(record, seen.benefit)}."

@@ -126,7 +126,8 @@ def describe_effect(record: EvictionRecord, benefit: Benefit) -> str:
         return fall or describe_benefit(benefit)
     if (slack := record.verification.after.get("slack")) is None:
         return "the service has not been measured again"
-    return f"the service {'is within' if slack >= 0 else 'still misses'} its objective"
+    # In the past tense, since a record keeps the first cure, whatever happens to the service later.
+    return f"the service {'met' if slack >= 0 else 'still missed'} its objective after the move"
 
 
 def _has_cut_overload(benefit: Benefit) -> bool:

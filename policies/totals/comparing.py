@@ -5,6 +5,9 @@ All moves are undone together, or while observing made together, so several that
 In doubt, the estimate is low. Overload and misses on the nodes that the moves made busier are subtracted. An overload
 has ended only if it is over 92% on one side and at most 88% on the other. While observing, a saturated node is taken to
 need 110%.
+
+A pod that is newer than a move may be on the source only because the move has made room there. Its gain therefore only
+makes up for its service's misses on the destination.
 """
 
 import math
@@ -21,6 +24,7 @@ from policies.values.gains import HOT, FollowedMove, Miss
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.tolerances import MARGIN, SHARED_UP_TO
+from policies.values.workload_kinds import traits_of
 
 _SATURATED: Final = 0.98  # from here on, use no longer shows how much CPU is wanted
 _NEAR_LIMIT: Final = 0.1  # of a node; a learned limit may be this much too high, so it excuses no measured miss there
@@ -30,7 +34,7 @@ class _Difference(NamedTuple):
     """A node's overload or one pod's miss that the `moves` have ended (`sign` 1) or caused (-1).
 
     `sign` is 0 if it has ended, but nothing tells how long it would have lasted. It is `partial` while other pods
-    of the service still miss.
+    of the service still miss. It is `doubtful` if the pod may be on its node only because of the moves.
     """
 
     subject: str
@@ -38,6 +42,7 @@ class _Difference(NamedTuple):
     sign: int
     moves: list[FollowedMove]
     partial: bool = False
+    doubtful: bool = False
 
 
 class Comparison:
@@ -81,7 +86,7 @@ class Comparison:
 
     def misses(self) -> Iterator[_Difference]:
         """Yield, under its service's name, each pod that misses its objective on one side only."""
-        found = [*self._changed_misses()]
+        found = [*_without_doubtful([*self._changed_misses()])]
         pods = self._readings.cluster.pods
         missing = (pods[uid] for uid, slack in self._readings.slack.items() if slack < 0 and uid in pods)
         left = Counter(workload_of(pod) for pod in missing if _stays(pod))
@@ -98,14 +103,22 @@ class Comparison:
                 own = self._moved.get(pod.uid)
                 source, destination = (own.source, own.destination) if own else (node, node)
                 if (slack < 0) != self._observed:
-                    if self._is_harmed(service, source, destination):
+                    is_excused = not own and all(self._may_follow_drain(pod, move) for move in touching)
+                    if self._is_harmed(service, source, destination) and not is_excused:
                         yield _Difference(service, pod.namespace, -1, touching)
                     continue
                 moves = [move for move in self._touching[source] if move.source == source and service in move.misses]
-                if moves := [move for move in moves if own or pod.created_at <= move.at]:
+                later = [move for move in moves if own or pod.created_at <= move.at]
+                if moves := later or moves:
                     miss = moves[-1].misses[service]
                     if self._is_cured(service, miss, source, destination):
-                        yield _Difference(service, pod.namespace, 1 if miss.resource else 0, moves)
+                        yield _Difference(service, pod.namespace, 1 if miss.resource else 0, moves, doubtful=not later)
+
+    def _may_follow_drain(self, pod: Pod, move: FollowedMove) -> bool:
+        """Return whether a pod is newer than a move whose source has lost all its pods since, as in an unseen drain."""
+        residents = self._readings.pods_on.get(move.source, ())
+        drainable = (other for other in residents if not (other.static or traits_of(other.owner).per_node))
+        return all(other.created_at > move.at for other in (pod, *drainable))
 
     def _namespace_of(self, moves: Iterable[FollowedMove]) -> str:
         largest = max(moves, key=lambda move: sum(use.pod for use in move.use.values()))
@@ -223,6 +236,15 @@ class Comparison:
             if slack >= 0 and (pod := self._readings.running(uid)) and pod.node:
                 found[workload_of(pod)].add(pod.node)
         return found
+
+
+def _without_doubtful(differences: list[_Difference]) -> Iterator[_Difference]:
+    """Leave out doubtful gains, except those that make up for harm to their service."""
+    harm = Counter(difference.subject for difference in differences if difference.sign < 0)
+    for difference in differences:
+        harm[difference.subject] -= difference.doubtful
+        if not difference.doubtful or harm[difference.subject] >= 0:
+            yield difference
 
 
 def _requested(pods: Iterable[Pod], resource: str) -> float:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.buoyancy.expected_overload import SMALL_SHARE
+from policies.drains.notices import is_draining
 from policies.eviction.benefit import OBSERVE_FOR, MeasuredUse, was_proposed_for_load
 from policies.eviction.cpu_outcome import helped_nobody
 from policies.model.policy import Policy
@@ -90,13 +91,13 @@ def _has_partner(record: EvictionRecord) -> bool:
 def follow_moves(known: Mapping[str, FollowedMove], readings: Readings) -> dict[str, FollowedMove]:
     """Add new moves and measurements, and drop the moves of which nothing more can be told."""
     moves = {name: move for name, move in known.items() if _can_be_told(move, readings)}
-    earlier = {move.pod: move for move in known.values() if not move.observed}
+    earlier = {move.pod: move for move in known.values() if move.destination and not move.observed}
     for record in readings.records:
         move = known.get(record.name) or _begin(record, readings, earlier.get(record.pod_uid))
         moves[record.name] = move if move.pod else _settle(move, record, readings)
     kept = sorted(moves, key=lambda name: (not moves[name].observed, moves[name].at, name))[-MOST_FOLLOWED:]
     newest = sorted(kept, key=lambda name: (moves[name].at, name))
-    return {name: _measure(moves[name], readings) for name in newest}
+    return {name: _measure(_unless_drained(moves[name], readings), readings) for name in newest}
 
 
 def present_use(use: PodUse, node: float) -> float:
@@ -109,6 +110,12 @@ def _can_be_told(move: FollowedMove, readings: Readings) -> bool:
     if pod is None or (move.observed and readings.policy.acts_in(pod.namespace)):
         return False
     return readings.cluster.now - move.measured_at < FOLLOW_FOR
+
+
+def _unless_drained(move: FollowedMove, readings: Readings) -> FollowedMove:
+    """Stop counting a move once its source is drained: the pod would have left without Bayplan too."""
+    source = readings.cluster.nodes.get(move.source)
+    return replace(move, destination="") if move.pod and source and is_draining(source) else move
 
 
 def _begin(record: EvictionRecord, readings: Readings, earlier: FollowedMove | None) -> FollowedMove:

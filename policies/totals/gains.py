@@ -5,9 +5,9 @@
 * An objective counts, in pod time, while a service that missed on the source is well, and the source would still be as
   busy as then, or busier than the service tolerates. It goes under the service's namespace.
 
-Nothing counts for the minutes until a move shows in the signals, once the moved pod is gone, or for placing new pods
-well. A cure that no additive resource explains counts without a time, and not while observing. Where `enforce` lists
-only some namespaces, an observed move gains nothing once its namespace is listed.
+Nothing counts for the minutes until a move shows in the signals, once the moved pod is gone or its source is drained,
+or for placing new pods well. A cure that no additive resource explains counts without a time, and not while observing.
+Where `enforce` lists only some namespaces, an observed move gains nothing once its namespace is listed.
 """
 
 import math

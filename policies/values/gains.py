@@ -28,6 +28,7 @@ class FollowedMove:
     `pod` is the UID of the one that runs: the replacement, or an observed pod itself. It is empty until the move shows
     in the signals, at `settled_at`. `use` is by resource, and `misses` by the services that missed on the source.
     `at` is the time of the pod's first move, and `measured_at` that of its latest move or measurement.
+    `destination` is empty again once the source has been drained.
     """
 
     at: float

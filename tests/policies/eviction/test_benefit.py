@@ -174,7 +174,7 @@ def test_a_cured_latency_is_described_as_such_under_any_rule(rule):
 
     (benefit,) = judged(record, pods={"a": 0.1}, n1=0.6, n2=0.5)
 
-    assert describe_effect(record, benefit) == "the service is within its objective"
+    assert describe_effect(record, benefit) == "the service met its objective after the move"
 
 
 def test_judging_ends_with_the_replacement():

@@ -12,6 +12,7 @@ from policies.totals.following import MOST_FOLLOWED, Readings, recent_moves
 from policies.totals.gains import count_gains
 from policies.values.evictions import Benefit, Landing, RecordState
 from policies.values.gains import Followed
+from policies.values.pods import Owner
 from policies.values.tolerances import Service, Tolerances
 from policies.values.totals import DAY, Figure
 from sources.kube.report.followed_moves import decode_followed, encode_followed
@@ -43,12 +44,13 @@ class _Meter:
         self.records.append(make_record(name, at=self.now, state=RecordState.OBSERVED, destination=to, **HOT))
         return self
 
-    def sample(self, after=60, **loads):
+    def sample(self, after=60, cordoned=(), **loads):
         self.now += after
         self.loads |= loads
         known = {node: load for node, load in self.loads.items() if load is not None}
+        nodes = [make_node(node, cordoned=node in cordoned) for node in self.loads]
         readings = Readings(
-            cluster=make_cluster(map(make_node, self.loads), self.pods.values(), now=self.now),
+            cluster=make_cluster(nodes, self.pods.values(), now=self.now),
             policy=self.policy,
             records=recent_moves(self.records, self.policy, now=self.now),
             pods_on={node: [pod for pod in self.pods.values() if pod.node == node] for node in self.loads},
@@ -367,3 +369,54 @@ def test_observed_moves_displace_no_real_one():
         meter.observe(f"pod-{number}")
 
     assert any(one.counts for one in recent_moves(meter.records, meter.policy, now=meter.now))
+
+
+def _cured_by_a_neighbours_move():
+    meter = _Meter().move()
+    meter.pods["other"], meter.slack = make_pod("other"), {"uid-db": -1.0}
+    meter.sample(n1=0.5, n2=0.8)
+    meter.slack = {"uid-db": 0.4}
+    assert meter.sample() == {RESTORED: 1, MISSED: 60}
+    return meter
+
+
+def _roll_out(meter, **slack_by_node):
+    del meter.pods["db"]
+    meter.pods |= {node: make_pod(node, workload="db", node=node, created_at=meter.now) for node in slack_by_node}
+    meter.slack = {f"uid-{node}": slack for node, slack in slack_by_node.items()}
+
+
+@pytest.mark.parametrize(
+    ("slack_by_node", "gain"),
+    [({"n2": -1.0}, {MISSED: -60}), ({"n1": 0.4, "n2": -1.0}, {}), ({"n1": 0.4}, {})],
+    ids=["beside the moved pod", "and where it was", "only where it was"],
+)
+def test_a_new_pod_on_the_source_only_makes_up_for_a_miss_on_the_destination(slack_by_node, gain):
+    meter = _cured_by_a_neighbours_move()
+
+    _roll_out(meter, **slack_by_node)
+
+    assert meter.sample() == gain
+
+
+@pytest.mark.parametrize("is_seen", [True, False], ids=["the node is cordoned", "it is found empty"])
+def test_a_drain_of_the_source_would_have_brought_the_pods_together_anyway(is_seen):
+    meter = _cured_by_a_neighbours_move()
+    if is_seen:
+        meter.sample(cordoned={"n1"})
+    else:
+        meter.pods["other"] = make_pod("other", owner=Owner("DaemonSet", "agent", "uid-agent"))
+
+    _roll_out(meter, n2=-1.0)
+
+    assert meter.sample() == {}
+
+
+def test_credit_ends_with_a_drain_of_the_source_and_the_pods_next_move_counts_anew():
+    meter = relieved()
+    assert [meter.sample(cordoned={"n1"}), meter.sample()] == [{}, {}]
+
+    del meter.pods["a"]
+    meter.move("b", old="a", node="n2", to="n1")
+
+    assert meter.sample(n1=0.4, n2=0.7) == {ENDED: 1}
