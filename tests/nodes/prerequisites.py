@@ -74,6 +74,24 @@ def _start_scheduler(cluster, version):
         host.execute("kubeadm", "init", "phase", *phase.split(), "--config=/kubeadm.yaml")
 
 
+@contextmanager
+def at_presets_address(cluster, server):
+    """Let pods reach a Prometheus of this machine by the name that the shipped policy has for it."""
+    api, port = cluster.plane.admin, int(server.url.rpartition(":")[2])
+    api.create("/api/v1/namespaces", {"metadata": {"name": "monitoring"}})
+    service = {"metadata": {"name": "prometheus"}, "spec": {"clusterIP": _PROMETHEUS, "ports": [{"port": 9090}]}}
+    api.create("/api/v1/namespaces/monitoring/services", service)
+    endpoints = {
+        "metadata": {"name": "prometheus", "labels": {"kubernetes.io/service-name": "prometheus"}},
+        "addressType": "IPv4",
+        "endpoints": [{"addresses": [GATEWAY]}],
+        "ports": [{"name": "", "port": port}],
+    }
+    api.create("/apis/discovery.k8s.io/v1/namespaces/monitoring/endpointslices", endpoints)
+    with _dns(cluster):
+        yield
+
+
 def _dns(cluster):
     options = "--no-daemon --conf-file=/dev/null --no-resolv --no-hosts --local=/#/ --listen-address=127.0.0.1"
     record = f"--host-record=prometheus.monitoring.svc.cluster.local,{_PROMETHEUS}"

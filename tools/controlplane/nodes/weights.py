@@ -42,12 +42,12 @@ class PodWeights:
     def __init__(self, cluster: RealCluster) -> None:
         self._cluster, self._group = cluster, None if machine.enforces_limits() else _own_group(cluster)
 
-    def apply(self, pod: Object) -> None:
-        """Give a running pod its weight, unless it has it. Its requests must be in millicores."""
+    def apply(self, pod: Object, millicores: int | None = None) -> None:
+        """Give a running pod its weight, unless it has it. By default that of its requests, which are in millicores."""
         if self._group is None or (group := self._group / pod["metadata"]["uid"]).exists():
             return
         requests = (one["resources"]["requests"]["cpu"] for one in pod["spec"]["containers"])
-        millicores = sum(int(request.removesuffix("m")) for request in requests)
+        millicores = millicores or sum(int(request.removesuffix("m")) for request in requests)
         group.mkdir()
         (group / "cpu.shares").write_text(str(millicores * _SHARES_PER_CORE // 1000))
         for members in pod_cgroup(self._cluster, pod).glob("*/cgroup.procs"):

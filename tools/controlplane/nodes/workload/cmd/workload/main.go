@@ -3,7 +3,8 @@
 // With -serve it answers on port 8080:
 //
 //	/ready           200 once -ready-after has passed
-//	/work?ms=N       200 after N ms of CPU time
+//	/work?ms=N       200 after N ms of CPU time, with the pod's name in the header X-Pod
+//	/metrics         the histogram of how long /work took
 //	/load?cores=X    from now on use X cores, at most 1
 //	/load?jobs=X     from now on use X cores, at most 1, for jobs of 10 ms that arrive at random
 //	/load?io=X       from now on wait for the disk for the share X of the time, rewriting one block of a file
@@ -31,7 +32,8 @@ import (
 )
 
 // All pods begin their work at multiples of the period, so those on one CPU wait for each other even at a low load.
-const period = 250 * time.Millisecond
+var period = 250 * time.Millisecond
+
 const longestDelay = 2 * time.Second
 
 var loads = map[string]func(float64){
@@ -174,12 +176,18 @@ func keepLoading() {
 }
 
 func serve(ready time.Time) {
+	var latency histogram
+	pod, err := os.Hostname()
+	check(err)
+	http.Handle("/metrics", &latency)
 	http.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) {
 		if time.Now().Before(ready) {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	})
 	http.HandleFunc("/work", func(w http.ResponseWriter, r *http.Request) {
+		defer latency.observe(time.Now())
+		w.Header().Set("X-Pod", pod)
 		amount, err := time.ParseDuration(r.FormValue("ms") + "ms")
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
@@ -208,6 +216,7 @@ func main() {
 	ring := flag.Bool("ring", false, "wait in io_uring")
 	readyAfter := flag.Duration("ready-after", 0, "time from the start until /ready succeeds")
 	linger := flag.Duration("linger", 0, "time from SIGTERM until it exits")
+	flag.DurationVar(&period, "period", period, "time from one burst of load to the next")
 	flag.Parse()
 	ended := make(chan os.Signal, 1)
 	signal.Notify(ended, syscall.SIGTERM, syscall.SIGINT)
