@@ -15,7 +15,7 @@ _VARYING = {
     "HASH": r"\b[0-9a-f]{12,16}\b",
     "IP": r"\b10(\.\d+){3}\b",
     "AGE": r"\b(\d+m)?\d+[sm]\b|[\d.]+ (s|min)(?= ago)",
-    "DURATION": r"((?<=in the past )|(?<=again in )|(?<=next in )|(?<=full for ))[\d.]+ (s|min)",
+    "DURATION": r"((?<=in the past )|(?<=again in )|(?<=next in )|(?<=next try in )|(?<=full for ))[\d.]+ (s|min)",
     "SAMPLES": r"\d+ samples?",
     "TOLERATED": r"(?<=does well on nodes below )\d+%",
     "BUSIEST": r"(?<=the busiest is ).*",

@@ -14,12 +14,13 @@ from bayplan.assess.health import Health, check_health
 from bayplan.assess.inputs import AssessInputs, Basis, policy_of
 from bayplan.assess.layout import Layout, LayoutChoice, choose_layout
 from bayplan.assess.mobility import Mobility, PodVerdicts
+from bayplan.assess.objectives import ServiceRow, list_services
 from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
 from bayplan.assess.pods import PodTrouble, find_misplaced, find_stuck, find_waiting
 from bayplan.assess.proposals import Proposals, propose_settings
 from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import NodeRequests, sample_workloads, sum_requests
-from bayplan.assess.workloads import WorkloadRow, WorkloadTable
+from bayplan.assess.workloads import WorkloadRow, WorkloadTable, with_objectives
 from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.plan.consolidation import pins_by_rail
 from bayplan.policy.choice import ChosenPolicy, Origin, default_choice
@@ -30,7 +31,6 @@ from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.rules.registry import rules_for
-from policies.slo.latency_objectives import find_unreadable_goals
 from policies.values.cluster import PDBS, WorkloadRef
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count
@@ -54,7 +54,7 @@ class Assessment:
     `unsized` counts the pods that request nothing. `price` is that of all nodes, if the policy has prices.
     `by_signals` says that consolidation went by the load that a policy's own signals gave, and not by `use`.
     `has_bayplan` says that Bayplan runs in the cluster, so the measured use may include the effect of its moves.
-    `unreadable_objectives` has the problem of each such objective, by workload.
+    `services` are the workloads that have a latency objective.
     `other_obstacles` ends the message of the pin that is shown for a rail, if its advice is not enough.
     """
 
@@ -91,7 +91,7 @@ class Assessment:
     saving_doubt: str | None = None
     input_doubt: str | None = None
     has_bayplan: bool = False
-    unreadable_objectives: Mapping[str, str] = field(default_factory=dict)
+    services: Sequence[ServiceRow] = ()
     other_obstacles: Mapping[str, str] = field(default_factory=dict)
 
     @property
@@ -100,6 +100,11 @@ class Assessment:
         if self.partial or self.missing_nodes:
             return self.input_doubt or f"the input lacks some of the {'pods' if self.partial else 'nodes'}"
         return None if self.has_nodes else "the input has no nodes"
+
+    @property
+    def unreadable_objectives(self) -> dict[str, str | None]:
+        """The problem of each objective that cannot be read, by workload."""
+        return {service.workload: service.problem for service in self.services if service.objective is None}
 
     @property
     def knows_nodes(self) -> bool:
@@ -185,6 +190,8 @@ class _Assessor:
         occupancy = self._occupancy if self._knows_room else None
         fewer = self._find_fewer_nodes(use)
         table = WorkloadTable(self._verdicts, drains, occupancy=occupancy, requests=advice)
+        with progress("measuring the objectives"):
+            services = list_services(inputs, self._policy)
         doubt = why_requests_mislead(fewer, cluster) if fewer else None
         settings = self._policy.plan.consolidation
         return Assessment(
@@ -215,18 +222,15 @@ class _Assessor:
             layout=self._layout,
             partial=inputs.partial,
             health=check_health(cluster),
-            workloads=table.rows(self._workloads, samples),
+            workloads=with_objectives(table.rows(self._workloads, samples), services),
             requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=has_all_pods),
             proposals=proposals,
             other_obstacles=self._describe_other_obstacles(fewer) if fewer else {},
             has_bayplan=self._has_bayplan(),
-            unreadable_objectives=self._unreadable_objectives(),
+            services=services,
             knows_budgets=inputs.snapshot is None or PDBS not in inputs.snapshot.lacks,
             price=sum(settings.price_of(node.labels) for node in cluster.nodes.values()) if settings.prices else None,
         )
-
-    def _unreadable_objectives(self) -> dict[str, str]:
-        return {name: goal.problem for name, goal in find_unreadable_goals(self._cluster, self._policy).items()}
 
     def _describe_other_obstacles(self, fewer: Consolidation) -> dict[str, str]:
         endings = {}

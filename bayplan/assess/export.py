@@ -52,6 +52,7 @@ _COLUMNS: Final[Mapping[str, Callable[[WorkloadRow], _Cell]]] = {
         to_camel(name): attrgetter(name)
         for name in ("moves", "why", "drain", "drain_with_bayplan", "drain_why", "change", "review", "loses")
     },
+    **{name: attrgetter(name) for name in ("objective", "measurement")},
 }
 
 
@@ -103,6 +104,7 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str], values:
         "schedulers": [scheduler.as_json() for scheduler in assessment.layout.schedulers],
         "layout": assessment.layout.as_json(),
         "unknown": assessment.unknown,
+        "objectives": [*map(asdict, assessment.services)],
         "unreadableObjectives": [
             {"workload": name, "problem": problem} for name, problem in assessment.unreadable_objectives.items()
         ],

@@ -1,6 +1,6 @@
 """What an assessment needs, and how it is read from saved files."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, closing
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -10,11 +10,13 @@ from bayplan.assess.overload import Overload
 from bayplan.assess.surroundings import Surroundings
 from bayplan.exits import BadSnapshot
 from bayplan.policy.choice import ChosenPolicy, Origin
+from policies.explain.higher_request import HigherRequest
 from policies.model.policy import Policy, with_prometheus
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster
 from policies.values.formatting import printable
 from policies.values.resources import CPU
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from sources.input_files import InputError
 from sources.kube.decode.fields import describe_fault
 from sources.prometheus.client import PrometheusSource
@@ -35,7 +37,8 @@ class AssessInputs:
     """A cluster and its use. `unknown` says what could not be read, and what follows from that.
 
     `hot_now` has the nodes that an installation finds hot, and is None without one that measures.
-    `snapshot` adds the eviction records, and the load by a policy's own signals.
+    `snapshot` adds the eviction records, and the load by a policy's own signals. The `reported` fields are what an
+    installation's descheduler says about services.
     """
 
     cluster: Cluster
@@ -47,6 +50,8 @@ class AssessInputs:
     server_version: str = ""
     snapshot: Snapshot | None = None
     surroundings: Surroundings = field(default_factory=Surroundings)
+    reported_services: Tolerances = NO_TOLERANCES
+    reported_requests: Mapping[str, HigherRequest] = field(default_factory=dict)
 
     @property
     def partial(self) -> str | None:

@@ -12,6 +12,7 @@ from bayplan.assess.drains import DrainOutlook
 from bayplan.assess.gain import Gain
 from bayplan.assess.health import NOT_READY, Health
 from bayplan.assess.mobility import ProtectedPods
+from bayplan.assess.objectives import ServiceRow
 from bayplan.assess.overload import Cause, Overload
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.releases import Release
@@ -107,7 +108,7 @@ def sections(assessment: Assessment) -> list[Section]:
     return [
         _overloads(assessment),
         *_requests(assessment),
-        *_unreadable_objectives(assessment.unreadable_objectives),
+        *_services(assessment.services),
         *_pods(assessment),
         *(
             [Section(_estimate(gain, recorded=assessment.basis == "prometheus"), is_gain=True)]
@@ -182,10 +183,22 @@ def _requests(assessment: Assessment) -> Iterator[Section]:
         yield Section(details[0].subject + details[0].text)
 
 
-def _unreadable_objectives(problems: Mapping[str, str]) -> Iterator[Section]:
-    if problems:
-        details = [Detail(name, f": {problem}") for name, problem in problems.items()]
-        yield Section(f"{format_count(len(problems), 'latency objective')} cannot be read", details)
+def _services(services: Sequence[ServiceRow]) -> Iterator[Section]:
+    if not services:
+        return
+    details = [
+        Detail(
+            service.workload,
+            f" ({service.objective or 'invalid'}): {service.measurement}",
+            [service.request["message"]] if service.request else [],
+        )
+        for service in services
+    ]
+    have = f"{format_count(len(services), 'service')} {'has' if len(services) == 1 else 'have'}"
+    measured = sum(bool(service.measured) for service in services)
+    is_known = all(service.measured is not None or service.objective is None for service in services)
+    outcome = f", of which {measured or 'none'} can be measured" if is_known else ""
+    yield Section(f"{have} a latency objective{outcome}", details)
 
 
 def _pods(assessment: Assessment) -> Iterator[Section]:

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 from bayplan.assess.drains import DrainedPod, DrainOutlook
 from bayplan.assess.hold_reasons import describe_hold, sign_of
 from bayplan.assess.mobility import PodVerdicts
+from bayplan.assess.objectives import ServiceRow
 from bayplan.assess.overload import Workloads
 from bayplan.assess.remedies import loses_data, seems_to_keep_data
 from bayplan.assess.requests import RequestAdvice
@@ -64,6 +65,7 @@ class WorkloadRow:
     `requests` is the part of `change` about them. With `needs_node`, only a new node lets it surge in a drain.
     `loses` is what a surge without a readiness probe may cost it.
     With `needs_naming`, it would surge in a drain if `drains.enforce` named its namespace.
+    `measurement` says whether its latency `objective` can be measured.
     """
 
     ref: WorkloadRef
@@ -84,6 +86,8 @@ class WorkloadRow:
     needs_node: bool = False
     loses: str = ""
     needs_naming: bool = False
+    objective: str = ""
+    measurement: str = ""
 
     @property
     def is_saved(self) -> bool:
@@ -241,6 +245,23 @@ class WorkloadTable:
             enabling = "" if self._drains.enabled else ", with `drains: {enabled: true}` in the values"
             steps.append(f"list its namespace in `enforce`{enabling}")
         return f"To drain it without downtime: {', and '.join(steps)}" if steps else ""
+
+
+def with_objectives(rows: Sequence[WorkloadRow], services: Sequence[ServiceRow]) -> list[WorkloadRow]:
+    """Add each service's objective. A request that is advised for its latency replaces one for its node's overload."""
+    by_workload = {(*service.workload.split("/")[:2], service.kind): service for service in services}
+
+    def completed(row: WorkloadRow) -> WorkloadRow:
+        if (service := by_workload.get((row.ref.namespace, row.ref.name, row.ref.kind))) is None:
+            return row
+        row = replace(row, objective=service.objective or "", measurement=service.measurement)
+        if service.request is None:
+            return row
+        others = [step for step in row.change.split(". ") if step and "request `cpu: " not in step]
+        requests = ". ".join(step for step in others if step in row.requests)
+        return replace(row, requests=requests, change=". ".join([service.request["message"].rstrip("."), *others]))
+
+    return [*map(completed, rows)]
 
 
 def _explain_drain(pod: DrainedPod) -> str:

@@ -17,7 +17,7 @@ from bayplan.explain.namespaced import choose_workload
 from bayplan.explain.namespaced_printing import describe_past
 from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
-from bayplan.explain.services import explain_services
+from bayplan.explain.services import explain_requests, explain_services
 from bayplan.explain.steering import explain_sampling, explain_steering
 from bayplan.explain.waiting import explain_waits
 from bayplan.terminal import echo
@@ -87,6 +87,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         "load": load,
         "pressure": findings.pressure_of(pod.node),
         "objectives": explain_services(inputs, case.context.cluster, [pod], node=pod.node),
+        "higherRequests": explain_requests(inputs, case, [pod]),
         "eviction": findings.complete(_eviction(case, pod), pod)
         | {"whatIf": [asdict(change) for change in nearest_changes(case, pod.uid)]}
         | ({} if inputs.chosen.installed else explain_if_enrolled(case, pod)),
@@ -147,6 +148,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         "pressure": findings.pressure_of(name),
         "pressureEstimated": estimates_pressure(policy.signals.source),
         "objectives": explain_services(inputs, cluster, pods, node=name),
+        "higherRequests": explain_requests(inputs, case, pods),
         "overloaded": above(load[resource], 1 - policy.buoyancy.filter_below) if load else None,
         "movesAbove": 1 - policy.buoyancy.deschedule_below,
         "loadWithoutEvicted": _scores_without_evicted(case, name),
@@ -200,6 +202,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
         **_placing(inputs, newest, placement, None if pending else case),
         "pending": _pending(inputs, newest, placement) if newest and pending else None,
         "objectives": explain_services(inputs, cluster, pods, node=None),
+        "higherRequests": explain_requests(inputs, case, pods),
         "pods": _evictions(case, bound, ServiceFindings(inputs, case, placement)) if case else [],
         "series": [series for pod in bound for series in _slack_series(case, pod)] if case else [],
         "lastRun": _last_run(inputs, "workload", str(ref), around=case.measured if case else ()),

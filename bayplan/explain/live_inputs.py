@@ -15,6 +15,7 @@ from bayplan.explain.live_drains import LiveDrainPreviewer
 from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.explain.namespaced import NamespaceReader
 from bayplan.policy.choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
+from bayplan.slo.autoscalers import hpa_finder
 from descheduler.cycle.work_meter import cores_in
 from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.surge.obstacles import ObstacleFinder
@@ -105,6 +106,7 @@ class LiveInputs:
         self.namespace = namespace
         self.missing: dict[str, str] = {}
         self.traces: Mapping[str, Traces | None] = {}
+        self.find_hpa = hpa_finder(api)
         self._api = api
         self._pool = pool
         self._policy_file = policy

@@ -136,6 +136,8 @@ def _in_full(answer: Json, detail: Detail) -> Iterator[str]:
     if is_node:
         yield from section("Summary", columns([*_node_summary(answer, detail)]))
     yield from section("Objectives", _objectives(answer.get("objectives"), detail))
+    requests = (f"{advice['service']}: {advice['message']}" for advice in answer.get("higherRequests", ()))
+    yield from section("CPU requests", requests)
     yield from section("Delayed evictions", _holds(answer.get("heldEvictions"), detail))
     if pending := answer.get("pending"):
         yield from section(

@@ -1,4 +1,4 @@
-"""Finds out how each objective is measured, for `doctor` and `policy check --live`. Read-only.
+"""Finds out how each objective is measured, for `doctor`, `assess` and `policy check --live`. Read-only.
 
 What this machine cannot measure is taken from the descheduler's report, provided that it runs the same policy.
 """
@@ -38,12 +38,13 @@ _RECENT: Final = 900.0  # seconds for which the descheduler's word on a service 
 class _Measurement:
     """How many of a workload's `pods` have a value, and `by` what. `problem` is empty while they are too new.
 
-    If some pods have a value, `problem` says why the others have none.
+    If some pods have a value, `problem` says why the others have none. `missing` of them are beyond the objective.
     """
 
     pods: int
     by: str
     problem: str
+    missing: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -71,6 +72,7 @@ class ObjectiveProbes:
                 "objective": None if goal.goal is None else str(goal.goal),
                 "pods": len(goal.pods),
                 "measured": None if found is None else found.pods,
+                "missing": found.missing if found and found.pods else None,
                 "by": (found and found.by) or None,
                 "problem": goal.problem or (found and found.problem) or None,
             }
@@ -93,7 +95,7 @@ def read_tolerances(api: KubeApi, namespace: str, *, policy_hash: str, at: float
 
 
 def probe_objectives(
-    policy: Policy, cluster: Cluster, *, known: Tolerances, connect: Callable[[], tuple[QuerySource, str]]
+    policy: Policy, cluster: Cluster, *, known: Tolerances, connect: Callable[[], tuple[QuerySource, str]] | None
 ) -> ObjectiveProbes:
     """Measure every objective once. `connect` is as `open_prometheus`, and is called only if some need it."""
     goals = find_goals(cluster, policy)
@@ -101,7 +103,7 @@ def probe_objectives(
         policy=policy,
         goals=goals,
         reported={
-            name: _Measurement(service.measured, "the descheduler", service.problem)
+            name: _Measurement(service.measured, "the descheduler", service.problem, service.missing)
             for name, service in known.services.items()
             if _is_current(service, goals.get(name), policy)
         },
@@ -110,7 +112,7 @@ def probe_objectives(
     )
     asked = {name: goal for name, goal in in_force(goals).items() if needs_prometheus(goal, policy)}
     with_slos = policy.slos and policy.signals.source != "prometheus"
-    if not (asked or with_slos):
+    if connect is None or not (asked or with_slos):
         return found
     began = monotonic()
     source, not_proxied = connect()
@@ -143,6 +145,7 @@ def _measure(policy: Policy, source: QuerySource, goals: Goals, at: float) -> It
     history = with_readings(SignalHistory(times=times, step=policy.signals.step), goals, readings)
     lacks = {**history.unmeasured, **history.partly_measured}
     for name, reading in readings.items():
-        pods = 0 if reading.cells is None else int(np.isfinite(reading.cells[:, -1, VALUE]).sum())
+        values = np.zeros(0) if reading.cells is None else reading.cells[:, -1, VALUE]
         by = reading.histogram if goal_of(goals[name]).percentile else "CPU pressure"
-        yield name, _Measurement(pods, by, lacks.get(name, ""))
+        missing = int((values > goal_of(goals[name]).limit).sum())
+        yield name, _Measurement(int(np.isfinite(values).sum()), by, lacks.get(name, ""), missing)

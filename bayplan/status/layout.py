@@ -33,7 +33,7 @@ class Entry:
 class Section:
     """A title with a list that may be shortened. The `notes` and the shell `command` after the list always show.
 
-    An `is_extra` section gets only the space that the others leave.
+    An `is_extra` section gets only the space that the others leave. With `urgent`, more entries than usual may show.
     """
 
     title: str
@@ -42,6 +42,12 @@ class Section:
     command: str = ""
     is_trouble: bool = False
     is_extra: bool = False
+    urgent: int = 0
+
+
+def fits(rows: Sequence[Sequence[str]]) -> bool:
+    """Return whether each of these rows takes one line."""
+    return all(len(_INDENT + line.rstrip()) <= _WIDTH for line in columns(rows))
 
 
 def in_full(head: Sequence[Section], sections: Sequence[Section]) -> list[str]:
@@ -61,7 +67,8 @@ def on_one_screen(head: Sequence[Section], sections: Sequence[Section]) -> list[
 
     # Troubles get two entries first, or a second overloaded node could give way to a list of old moves.
     # Among equals, every section gets its first entry before any gets a second.
-    attempts = [(index, count) for count in range(1, _MOST_ENTRIES + 1) for index in range(len(sections))]
+    most = [min(MOST_LINES, max(_MOST_ENTRIES, section.urgent)) for section in sections]
+    attempts = [(index, count) for index in range(len(sections)) for count in range(1, most[index] + 1)]
     attempts.sort(key=lambda attempt: _priority(sections[attempt[0]], count=attempt[1]))
     shown: dict[int, int] = {}  # how many entries each section shows, by its index
     for index, count in attempts:
@@ -73,9 +80,10 @@ def on_one_screen(head: Sequence[Section], sections: Sequence[Section]) -> list[
     return lines if len(lines) <= MOST_LINES else [*lines[: MOST_LINES - 1], _MORE]
 
 
-def _priority(section: Section, *, count: int) -> tuple[bool, bool]:
+def _priority(section: Section, *, count: int) -> tuple[bool, bool, int]:
     is_urgent = section.is_trouble and count <= _URGENT_ENTRIES
-    return section.is_extra, not is_urgent
+    # A further entry that is `urgent` comes after every section's first, and before their second.
+    return section.is_extra, not is_urgent, 1 if _URGENT_ENTRIES < count <= section.urgent else 2 * (count - 1)
 
 
 def _screen(sections: Sequence[Section], shown: Mapping[int, int], *, spaced: bool) -> list[str]:
@@ -96,7 +104,7 @@ def _section_lines(section: Section, count: int, *, wrap: bool = True) -> list[s
 
     rows = [[*map(printable, entry.cells)] for entry in entries]
     aligned = [line.rstrip() for line in columns(rows)]
-    if wrap and any(len(_INDENT + line) > _WIDTH for line in aligned):
+    if wrap and not fits(rows):
         # One long name would push every other row over the edge too.
         aligned = ["  ".join(row).rstrip() for row in rows]
     for entry, row in zip(entries, aligned, strict=True):

@@ -27,6 +27,8 @@ _LONGEST_REASON: Final = 170  # characters, or two lines
 _PART_TITLES: Final = {"hot nodes": "overloaded nodes", HELD_EVICTIONS: "delayed evictions"}
 _OUTCOMES: Final = {"in vain": "did not help", "refused": "blocked"}
 _LOAD_SENTENCE: Final = re.compile(r"^\S+ is at \S+% \S+\. ")  # as in "node-1 is at 123% CPU. "
+_OBJECTIVE_SENTENCE: Final = re.compile(r"^\S+ misse[sd] its objective( \(.*?\))?\. ")
+_AT_CRON_JOB: Final = re.compile(r"at the CronJob's .+(?=\.$)")
 _ALTERNATIVE: Final = re.compile(r"(?<=;) (?=or )")
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
 
@@ -37,14 +39,14 @@ def render(status: _Json, *, wide: bool = False) -> list[str]:
     head = [*_head(status, now, wide=wide)]
     sections = [
         *_faults(status.get("faults")),
-        *_objectives(status),
+        *_objectives(status, wide=wide),
         *_overloaded_nodes(status, wide=wide),
         *_pending_pods(status, wide=wide),
         *_other_waits(status),
         *_held_evictions(status),
         *_unreadable(status),
         *_under_way(status, now, wide=wide),
-        *_last_moves(status["moves"], now, wide=wide),
+        *_last_moves(status, now, wide=wide),
         *_consolidation(status.get("consolidation"), now),
         *_refusals(status["refusals"], wide=wide),
         *_budgets(status["budgets"], now, wide=wide),
@@ -159,21 +161,65 @@ def _faults(faults: Sequence[_Json] | None) -> Iterator[Section]:
     yield Section(title="Faults of Bayplan", entries=entries, notes=advice, is_trouble=True)
 
 
-def _objectives(status: _Json) -> Iterator[Section]:
+def _objectives(status: _Json, *, wide: bool) -> Iterator[Section]:
     if (found := status.get("objectives")) is None:
         return
     counts = {state: count for state, count in found["counts"].items() if count}
     title = "Objectives: " + ", ".join(f"{count} {state}" for state, count in counts.items())
     if found["stale"]:
         title += f", as of {format_duration(found['age'])} ago"
-    entries = []
-    for service in found["services"]:
-        name, state, _ = service_cells(service)
-        notes = [service["message"], service["action"], *_wait_messages(status, "objective", name)]
-        entries.append(Entry((name, state), notes))
+    services = found["services"]
+    troubled = _troubled_services(status)
+    waits = {wait["name"]: wait for wait in _waits(status, "objective")}
+    if wide or len(services) == 1:
+        entries = [_service_in_full(service, waits.get(service["name"])) for service in services]
+    elif troubled == 1:
+        entries = [_service_in_full(services[0], waits.get(services[0]["name"])), *_service_lines(services[1:], waits)]
+    else:
+        entries = _service_lines(services, waits)
     suspects = name_some([suspect["node"] for suspect in found["suspects"]])
     notes = [f"Suspect: {suspects}, where services miss their objectives at low load"] if suspects else []
-    yield Section(title=title, entries=entries, notes=notes, is_trouble=bool(counts.keys() - {"met"}))
+    yield Section(title=title, entries=entries, notes=notes, is_trouble=bool(troubled), urgent=troubled)
+
+
+def _troubled_services(status: _Json) -> int:
+    return sum(service["state"] != "met" for service in (status.get("objectives") or {}).get("services", ()))
+
+
+def _service_in_full(service: _Json, wait: _Json | None) -> Entry:
+    """Return a service's row, and below it the latency, the move or what holds it up, and the advice."""
+    name, state, _ = service_cells(service)
+    following = _OBJECTIVE_SENTENCE.sub("", wait["message"]) if wait else None
+    action = service["action"]
+    if action and not action.startswith("moved "):  # the wait is about the same move
+        following = None
+    return Entry((name, state, ""), [service["message"], action, following, (service["request"] or {}).get("message")])
+
+
+def _service_lines(services: Sequence[_Json], waits: Mapping[str, _Json]) -> list[Entry]:
+    """Return one line for each service. The latencies give way if a line would not fit."""
+    rows = []
+    for service in services:
+        request = service["request"] or {}
+        advice = f"request {request['cpu']} CPU" if request.get("cpu") else ""
+        advice += f" for {request['container']}" if advice and request["container"] else ""
+        steps = (_service_step(service, waits.get(service["name"])), advice)
+        rows.append((*service_cells(service)[:2], service["worst"] or "", "; ".join(filter(None, steps))))
+    if not layout.fits([row for row, service in zip(rows, services, strict=True) if service["worst"]]):
+        rows = [(name, state, "", step) for name, state, _, step in rows]
+    return [
+        Entry((name, state, "  ".join(filter(None, (worst, step))) if service["worst"] else step or service["message"]))
+        for (name, state, worst, step), service in zip(rows, services, strict=True)
+    ]
+
+
+def _service_step(service: _Json, wait: _Json | None) -> str:
+    """Return a service's countdown, or else its move without the names: `moving its neighbour`."""
+    if wait and wait["inSeconds"] is not None:
+        return f"next try in {format_duration(max(1, wait['inSeconds']))}"
+    if wait and (cron_job := _AT_CRON_JOB.search(wait["message"])):
+        return f"next try {cron_job[0]}"
+    return " ".join((service["action"] or "").split()[:-3])
 
 
 def _overloaded_nodes(status: _Json, *, wide: bool) -> Iterator[Section]:
@@ -286,11 +332,13 @@ def _under_way(status: _Json, now: float, *, wide: bool) -> Iterator[Section]:
         yield Section(title=f"Moves under way: {len(moves)}", entries=entries)
 
 
-def _last_moves(moves: _Json | None, now: float, *, wide: bool) -> Iterator[Section]:
-    if not moves or not moves["last"]:
+def _last_moves(status: _Json, now: float, *, wide: bool) -> Iterator[Section]:
+    if not (moves := status["moves"]) or not moves["last"]:
         return
     outcomes = ", ".join(f"{count} {_plain(outcome)}" for outcome, count in moves["outcomes"].items())
     entries = [_move(move, now, outcome=_plain(move["outcome"]), wide=wide) for move in moves["last"]]
+    if not wide and _troubled_services(status) > 1:  # a line for each move too, so that all three fit
+        entries = [Entry(entry.cells) for entry in entries]
     yield Section(title=f"Last moves: {outcomes} in the past {_age(moves['since'], now)}", entries=entries)
 
 

@@ -134,7 +134,7 @@ class StatusReader:
             "judgedBy": policy and self._inputs.chosen.as_json(),
             "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | fence,
             "load": load,
-            "objectives": _objectives(stored or {}, policy, records or (), now=now),
+            "objectives": self._objectives(stored or {}, policy, records or (), now=now),
             "moves": None if records is None else describe_moves(records, acting=bool(policy and policy.moves_pods)),
             "plan": plan and describe_plan(plan),
             "heldEvictions": None if left_out else self._holds(policy, state),
@@ -205,6 +205,17 @@ class StatusReader:
         loads = {row["node"]: row["scores"] for row in rows[:MOST_SUBJECTS]}
         waits = list_cluster_waits(situation, loads=loads, pods=pods)
         return [wait.as_json() for wait in waits]
+
+    def _objectives(
+        self, report: Json, policy: Policy | None, records: Sequence[EvictionRecord], *, now: float
+    ) -> Json | None:
+        if not (known := decode_tolerances(report)).services:
+            return None
+        describer = ServiceDescriber(known, now=now)
+        describer.add_requests((report.get("status") or {}).get("lastRun") or {}, self._inputs.find_hpa)
+        if policy is not None:
+            describer.add_actions(policy, records)
+        return describer.overview() | {"services": [*describer.services()]}
 
     def _unbound_pods(self) -> list[Pod]:
         select = {"fieldSelector": "spec.nodeName="}
@@ -353,15 +364,6 @@ class StatusReader:
         if needed in cluster.unreadable:
             raise LoadUnreadableError(cluster.unreadable[needed])
         return cluster
-
-
-def _objectives(report: Json, policy: Policy | None, records: Sequence[EvictionRecord], *, now: float) -> Json | None:
-    if not (known := decode_tolerances(report)).services:
-        return None
-    describer = ServiceDescriber(known, now=now)
-    if policy is not None:
-        describer.add_actions(policy, records, (report.get("status") or {}).get("lastRun") or {})
-    return describer.overview() | {"services": [*describer.services()]}
 
 
 def _describe_faults(search: FaultSearch | None) -> Json:

@@ -29,6 +29,7 @@ from descheduler.cycle.gates import lift_forgotten_gates
 from descheduler.cycle.past_moves import record_benefits, record_landings
 from descheduler.cycle.plan_requests import PlanRequester
 from descheduler.cycle.scored_nodes import ScoredNodes
+from descheduler.cycle.service_states import ServiceStates
 from descheduler.cycle.shared_signals import SharedSignals
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.slo_learning import ToleranceLearner
@@ -118,6 +119,7 @@ class Cycle:
         self._unlisted_slo_pace = SloSearchPace(for_unlisted=True)
         self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceLearner(deps.reporter)
+        self._services = ServiceStates()
         self._totals = TotalsCounter(deps)
         self._signals = CycleSignals(
             deps.signals,
@@ -356,6 +358,7 @@ class Cycle:
             unlisted_state = replace(state, for_unlisted=True)
             unlisted_outcomes = self._unlisted_slo_pace.add_to(unlisted_outcomes, unlisted_state, run.loaded)
 
+        self._services.update(None if state.mixed else state.analysis, use=self._tolerances.use)
         attempts = run.attempts + run.unlisted_attempts
         landed_surges = [(record, record.verification) for record in ended_surges if record.counts]
         result = CycleResult(
@@ -372,6 +375,7 @@ class Cycle:
             top_users=state.top_users,
             overloads={} if state.analysis is None else find_overloads(state.analysis.contention, state.policy),
             overload_wait=None if state.analysis is None else state.policy.buoyancy.deschedule_after,
+            misses=self._services.misses,
             interval=self._deps.interval(run.loaded),
             status=self._status(state, outcomes + run.passed_over, acted=bool(run.attempts)),
         )
@@ -397,14 +401,15 @@ class Cycle:
         self._write_events(result, state)
         context = state.context(own_namespace=deps.own_namespace)
         record_cycle(deps.metrics, state, result, context=context)
+        deps.metrics.show_services(self._services.shown, now=result.at)
         if deps.leads():
             deps.reporter.write(
                 result,
                 consolidating=state.policy.plan.consolidation.enabled,
                 count=count,
                 sightings=self._chooser.encode_sightings(outcomes, state.policy),
-                tolerances=self._tolerances.annotation if state.policy.learns_tolerances else "",
                 avoided_nodes=run.avoided_nodes,
+                tolerances=self._services.annotation if state.policy.learns_tolerances else "",
             )
             deps.metrics.totals.show(deps.reporter.daily, now=result.at)
 

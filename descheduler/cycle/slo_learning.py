@@ -1,4 +1,4 @@
-"""Learns how much load each service tolerates, and remembers it in memory and in the report."""
+"""Learns how much load each service tolerates, and begins with what the report has stored."""
 
 import logging
 from collections import deque
@@ -15,7 +15,6 @@ from policies.rules.slo.replicas import cpu_use
 from policies.values.resources import CPU
 from policies.values.tolerances import NO_TOLERANCES
 from sources.kube.api import ApiError
-from sources.kube.report.slo_limits import encode_tolerances
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
 _LOOKS_COMPARED: Final = 2  # a latency is an average of rates, and so reaches two windows back
@@ -33,11 +32,11 @@ def _window(signals: Signals) -> float:
 class ToleranceLearner:
     """Learns once in each rate window, so that no two samples of a pod overlap.
 
-    `annotation` is what the report must keep. It is None until the report has been read, which then stays as it is.
+    `use` is the nodes' CPU use that the report must keep. It is None until the report has been read.
     """
 
     def __init__(self, reporter: Reporter) -> None:
-        self.annotation: str | None = None
+        self.use: Mapping[str, float] | None = None
         self._reporter = reporter
         self._known = NO_TOLERANCES
         self._earlier_use = deque[Mapping[str, float]](maxlen=_LOOKS_COMPARED)
@@ -48,7 +47,7 @@ class ToleranceLearner:
             return state
         signals = state.policy.signals
         now = state.cluster.now
-        is_first = self.annotation is None
+        is_first = self.use is None
         recent = (_LOOKS_COMPARED + 1) * _window(signals)
         if is_first or abs(now - self._known.at) > recent:
             self._read_stored(use_since=now - recent)
@@ -58,16 +57,14 @@ class ToleranceLearner:
             self._known = NO_TOLERANCES
             self._earlier_use.clear()
         if state.mixed is None:
-            before = self._known
             earlier_use = [*self._earlier_use]
-            if is_look_due(signals, last=before.at, now=now):
-                self._known = replace(learn(before, seen, earlier_use=earlier_use), cpu_anchors=anchors)
+            if is_look_due(signals, last=self._known.at, now=now):
+                self._known = replace(learn(self._known, seen, earlier_use=earlier_use), cpu_anchors=anchors)
                 self._earlier_use.append(cpu_use(seen.saturation))
+                if self.use is not None:
+                    # A CronJob's next run compares the use. A loop remembers it, and keeps the report small.
+                    self.use = self._earlier_use[-1] if is_first else {}
             self._known = with_first_misses(self._known, seen, earlier_use=earlier_use)
-            if self._known is not before and self.annotation is not None:
-                # A CronJob's next run compares the use. A loop remembers it, and keeps the report small.
-                use = self._earlier_use[-1] if is_first and self._earlier_use else None
-                self.annotation = encode_tolerances(self._known, use)
         return replace(state, analysis=replace(seen, tolerances=self._known))
 
     def _read_stored(self, *, use_since: float) -> None:
@@ -76,8 +73,8 @@ class ToleranceLearner:
         except ApiError as error:
             _LOG.warning("failed to read from the report what services tolerate: %s", error)
             return
-        if self.annotation is None or stored.at > self._known.at:
-            self.annotation = encode_tolerances(stored, use)
+        if self.use is None or stored.at > self._known.at:
+            self.use = use
             self._known = stored
             self._earlier_use.clear()
             if stored.at >= use_since:

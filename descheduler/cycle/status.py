@@ -242,7 +242,6 @@ def record_cycle(metrics: Metrics, state: CycleState, result: CycleResult, *, co
     paused = is_paused(state.policy, state.controls)
     metrics.enforcing.set(float(not state.observing and not paused))
     metrics.show_state(None if result.status is None else result.status.state)
-    metrics.show_services(context.tolerances, now=context.now)
     metrics.policy.clear()
     metrics.policy.labels(result.policy_hash).set(1)
 

@@ -15,7 +15,7 @@ from descheduler.reporting import event_reasons, events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_effect
 from policies.eviction.rails.limits import LIMITS
-from policies.explain.situation import NodeOverload
+from policies.explain.situation import NodeOverload, OpenMiss
 from policies.rules.analysis import SignalAnalysis
 from policies.surge.state_machine import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
@@ -95,7 +95,7 @@ class EvictionDecision:
     surge: bool = False
     sufferers: tuple[str, ...] = ()  # the UIDs of the pods for whose objective this neighbour would move
     holds_node: bool = False  # the refusal is by a limit that every pod of the node shares
-    until: float | None = None  # when the limit that refused allows the next eviction
+    until: float | None = None  # when the refusal ends, if a clock decides that
 
     def texts(self) -> dict[str, str | None]:
         """Return the fields that the report and the JSON output share."""
@@ -132,6 +132,7 @@ class CycleResult:
     top_users: tuple[Mapping[str, Any], ...] = ()  # of the hottest nodes
     overloads: Mapping[str, NodeOverload] = field(default_factory=dict)
     overload_wait: float | None = None  # `buoyancy.descheduleAfter`, as adapted to the scrape interval
+    misses: Mapping[str, OpenMiss] = field(default_factory=dict)
     interval: float | None = None  # seconds between cycles; a single run does not know them
 
     def verdicts(self) -> Iterator[tuple[EvictionRecord, Benefit]]:

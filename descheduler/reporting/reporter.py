@@ -41,7 +41,7 @@ from sources.kube.report.misplaced_since import MISPLACED_SINCE, decode_sighting
 from sources.kube.report.prometheus_usage import RUN_USAGE, decode_run_usage, encode_run_usage
 from sources.kube.report.slo_limits import TOLERANCES, decode_last_use, decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_daily_totals
-from sources.kube.report.waiting import encode_overloads
+from sources.kube.report.waiting import encode_misses, encode_overloads
 from sources.prometheus.usage import METER
 from sources.runtime import Clock, SystemClock
 
@@ -324,6 +324,7 @@ def last_run(result: CycleResult) -> dict[str, Any]:
         "topUsers": [*result.top_users],
         "overloads": encode_overloads(result.overloads),
         "overloadWait": result.overload_wait,
+        "misses": encode_misses(result.misses),
         "interval": result.interval,
     }
     return {

@@ -143,7 +143,8 @@ class FrameReader:
         if not (known := report.tolerances).services:
             return None
         describer = ServiceDescriber(known, now=now)
-        describer.add_actions(self.memory.compiled_policies.current.policy, self._each(records), report.last_run)
+        describer.add_actions(self.memory.compiled_policies.current.policy, self._each(records))
+        describer.add_requests(report.last_run)
         return describer.overview() | {
             "services": [*self._each(islice(describer.services(), _MOST_SERVICES))],
             "limits": {name: service.tolerates for name, service in known.services.items()},

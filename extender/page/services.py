@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from operator import attrgetter
 from typing import Any, Final
 
@@ -13,6 +13,9 @@ from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.formatting import format_duration, format_share, name_some
 from policies.values.service_states import ServiceState, describe_evidence, describe_service, state_of
 from policies.values.tolerances import Tolerances
+from sources.kube.report.waiting import decode_misses
+
+type HpaFinder = Callable[[str, str], str | None]  # by a service's name and kind, as in `HigherRequest.as_json`
 
 _OLD_AFTER: Final = 600.0  # seconds; five runs of the shipped CronJob
 _RECENT: Final = 600.0  # seconds for which a finished move is still news
@@ -27,17 +30,17 @@ class ServiceDescriber:
         self._known = known
         self._now = now
         self._actions: dict[str, str] = {}
+        self._requests: dict[str, Json] = {}
 
-    def add_actions(self, policy: Policy, records: Iterable[EvictionRecord], last_run: Mapping[str, Any]) -> None:
-        """Note what is done for each service: its recent move, or else the last cycle's first refusal."""
+    def add_requests(self, last_run: Mapping[str, Any], find_hpa: HpaFinder = lambda _name, _kind: None) -> None:
+        """Note the higher CPU requests that the descheduler advises."""
+        for name, miss in decode_misses(last_run).items():
+            if miss.request is not None:
+                self._requests[name] = miss.request.as_json(find_hpa(name, miss.request.kind))
+
+    def add_actions(self, policy: Policy, records: Iterable[EvictionRecord]) -> None:
+        """Note each service's recent move. What it waits for is in `policies/explain/waiting.py`."""
         rules = objective_rules(policy)
-        for line in reversed(last_run.get("decisions") or ()):
-            if line.get("rule") in rules and "rail" in line:
-                name = service_in(
-                    self._known.services, *(line.get(key, "") for key in ("trouble", "reason", "workload"))
-                )
-                subject = f"{line['pod']} stays" if "pod" in line else "nothing moves"
-                self._actions[name] = f"{subject} ({line['rail']}: {line.get('message', '')})"
         for record in sorted((record for record in records if record.rule in rules), key=attrgetter("at")):
             if verb := self._verb(record):
                 name = service_in(self._known.services, record.reason if record.sufferers else str(record.workload))
@@ -78,9 +81,11 @@ class ServiceDescriber:
                 "objective": service.objective,
                 "replicas": {"measured": service.measured, "missing": service.missing, "crowded": service.crowded},
                 "tolerates": service.tolerates,
+                "worst": service.worst or None,
                 "message": describe_service(service),
                 "evidence": describe_evidence(service) or None,
                 "action": self._actions.get(name),
+                "request": self._requests.get(name),
             }
             if curves:
                 row["curve"] = [

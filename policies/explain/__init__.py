@@ -2,5 +2,6 @@
 
 It runs the real rules and safety checks, and decides nothing itself. Read `evaluation.py` first. `rule_reasons.py` says
 why no rule proposes the pod, and `what_if.py` finds the smallest changes. `waiting.py` says what happens
-next for each trouble, and about when.
+next for each trouble, and about when. `present_states.py` finds how the services stand, and `higher_request.py` says
+when a higher CPU request may help one.
 """

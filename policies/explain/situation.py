@@ -11,6 +11,7 @@ import numpy as np
 
 from policies.buoyancy.contention import NodeContention
 from policies.buoyancy.saturation import above
+from policies.explain.higher_request import HigherRequest
 from policies.model.policy import Policy
 from policies.values.evictions import EvictionRecord
 from policies.values.plans import Plan
@@ -26,6 +27,15 @@ class NodeOverload:
     resource: str
     score: float
     since: float
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OpenMiss:
+    """A service that misses its objective on some `nodes`. From `lasts_at` on, that is reason enough for a move."""
+
+    nodes: tuple[str, ...]
+    lasts_at: float
+    request: HigherRequest | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -46,7 +56,7 @@ class Reported:
     """What the descheduler's report says.
 
     `overload_wait` is `buoyancy.descheduleAfter`, lengthened for rare scrapes. `interval` is the time between cycles,
-    which a CronJob does not know. Reports of earlier releases have neither, and no `overloads`.
+    which a CronJob does not know. Reports of earlier releases have neither, and no `overloads` or `misses`.
     """
 
     state: str | None = None
@@ -58,6 +68,7 @@ class Reported:
     interval: float | None = None
     overload_wait: float | None = None
     overloads: Mapping[str, NodeOverload] = field(default_factory=dict)
+    misses: Mapping[str, OpenMiss] = field(default_factory=dict)
     blocked: tuple[BlockedMove, ...] = ()
     no_plan: str | None = None
     no_plan_at: float | None = None

@@ -3,8 +3,8 @@
 A line names the trouble. It then says what happens next and about when, or why nothing will. `bayplan status`,
 `bayplan explain` and the web UI all show these lines. No decision reads them.
 
-A time is stated only where a clock decides it: the wait for an overload to last, a rate limit, and the delivery of a
-policy. What helps an objective or a Pending pod depends on measurements and searches that are still to come.
+A time is stated only where a clock decides it: the wait for an overload or a miss to last, a rate limit or cool-down,
+the next search for a cure, and the delivery of a policy. What helps a Pending pod depends on searches still to come.
 """
 
 import math
@@ -13,9 +13,12 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from policies.buoyancy.saturation import above
-from policies.eviction.rails.limits import frees_at, limit_usage
+from policies.eviction.rails.history import COOL_DOWN, JUST_MOVED, REFUSED_LATELY, RESTING
+from policies.eviction.rails.limits import LIMITS, WINDOW, frees_at, limit_usage
 from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration, Trait
+from policies.eviction.rails.workload import MIN_AGE
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_HEADROOM, NO_USEFUL_MOVE
+from policies.eviction.verdict.moved_in_vain import MOVED_IN_VAIN
 from policies.explain.service_names import objective_rules, service_in
 from policies.explain.situation import BlockedMove, Situation
 from policies.model.policy import Policy, memory_rules, rate_window
@@ -29,7 +32,7 @@ from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.formatting import format_duration, format_resource, format_share, shorten
 from policies.values.messages import without_pod_name
 from policies.values.pods import Pod
-from policies.values.resources import MEMORY
+from policies.values.resources import CPU, MEMORY
 from policies.values.service_states import ServiceState, state_of
 from policies.values.status import STALE, CauseKind, State
 
@@ -60,6 +63,16 @@ _PLAIN_BLOCKS: Final = {
     NO_HISTORY: "Bayplan has not measured for long enough",
     "fresh-samples": "the effect of the last move is not measured yet",
     "load-ended": "the newest samples show that the load has ended",
+}
+# The messages of these checks state a duration, which is out of date by the time that it is read.
+_TIMED_BLOCKS: Final = {
+    MIN_AGE: "it has only just started",
+    COOL_DOWN: "a pod of its workload has recently left this node",
+    JUST_MOVED: "it has only just been moved",
+    REFUSED_LATELY: "the API server has refused its eviction",
+    RESTING: "the last moves did not help",
+    MOVED_IN_VAIN: "the last move did not help",
+    WINDOW: "no maintenance window is open",
 }
 
 
@@ -187,7 +200,7 @@ def _lacks_data(situation: Situation) -> bool:
     return reported.state == State.BLIND and reported.cause_kind not in {CauseKind.NO_HISTORY, CauseKind.LISTING}
 
 
-def _halt(situation: Situation) -> _Next | None:
+def _halt(situation: Situation, *, despite_observing: bool = False) -> _Next | None:
     """Return why no pod of the cluster moves, if that is so."""
     reported = situation.reported
     policy = situation.policy
@@ -195,7 +208,7 @@ def _halt(situation: Situation) -> _Next | None:
         return _Next(_HALTS[reported.state])
     if situation.awaits_policy and reported.observing == policy.moves_pods:
         return _AWAITS_POLICY
-    if not policy.moves_pods:
+    if not policy.moves_pods and not despite_observing:
         return _Next(f"Nothing will move, because Bayplan only observes ({policy.why_observing()}).")
     return None
 
@@ -237,33 +250,62 @@ def _would_move(situation: Situation, records: Sequence[EvictionRecord]) -> _Nex
 
 def _next_move(situation: Situation, records: Sequence[EvictionRecord], blocked: Sequence[BlockedMove]) -> _Next | None:
     """Return what the moves and the blocked moves for one subject say about its future, if there are any."""
-    policy = situation.policy
-    real_blocks = [block for block in blocked if block.pod and policy.acts_in(block.pod.partition("/")[0])]
+    real_blocks = _in_enforced(situation, blocked)
+    return (
+        _move_made(situation, records, blocked) or _halt(situation) or _why_blocked(situation, real_blocks or blocked)
+    )
+
+
+def _move_made(situation: Situation, records: Sequence[EvictionRecord], blocked: Sequence[BlockedMove]) -> _Next | None:
+    """Name the move that is under way, or else one that was only recorded."""
     is_working = situation.reported.state not in _HALTS and not situation.awaits_policy
-    would_move = _would_move(situation, records) if is_working and not real_blocks else None
-    return _under_way(records) or would_move or _halt(situation) or _why_blocked(situation, real_blocks or blocked)
+    would_move = _would_move(situation, records) if is_working and not _in_enforced(situation, blocked) else None
+    return _under_way(records) or would_move
+
+
+def _in_enforced(situation: Situation, blocked: Sequence[BlockedMove]) -> list[BlockedMove]:
+    return [block for block in blocked if block.pod and situation.policy.acts_in(block.pod.partition("/")[0])]
 
 
 def _why_blocked(situation: Situation, blocked: Sequence[BlockedMove]) -> _Next | None:
     if not blocked:
         return None
     block = min(blocked, key=_block_order)
-    if block.until is not None:
+    if block.until is not None and block.check == LIMITS:
         seconds = _until_cycle(situation, block.until)
         sentence = f"A rate limit is used up, and allows the next move {_in_about(seconds)}."
         return _delay(situation) or _Next(sentence, seconds)
-    why = _PLAIN_BLOCKS.get(block.check, block.message).rstrip(".")
+    if block.until is None:
+        return _Next(_describe_block(block))
+    retry = _retry(situation, "Bayplan tries again", _until_cycle(situation, block.until))
+    return retry._replace(sentence=f"{_describe_block(block)} {retry.sentence}")
+
+
+def _describe_block(block: BlockedMove) -> str:
+    if block.until is not None and block.check == LIMITS:
+        return "A rate limit is used up."
+    plain = _PLAIN_BLOCKS if block.until is None else _TIMED_BLOCKS
+    why = plain.get(block.check, block.message).rstrip(".")
     if block.pod is None:
-        return _Next(f"No pod moves for now: {why}.")
-    return _Next(f"No pod may move for now. {block.pod} stays: {without_pod_name(why, block.pod)}.")
+        return f"No pod moves for now: {why}."
+    return f"No pod may move for now. {block.pod} stays: {without_pod_name(why, block.pod)}."
 
 
-def _block_order(block: BlockedMove) -> tuple[float, bool, RefusalDuration]:
+def _block_order(block: BlockedMove) -> tuple[bool, bool, RefusalDuration, float]:
     """Put the block first that ends soonest, and last those of pods that nobody expects to move."""
+    is_rate_limit = block.check == LIMITS and block.until is not None
     check = RAIL_NAMED.get(block.check)
     if check is None:  # the pod itself may move, but it has no destination
-        return block.until or math.inf, False, RefusalDuration.BRIEF
-    return block.until or math.inf, Trait.PART_OF_NODE in check.traits, check.duration
+        return not is_rate_limit, False, RefusalDuration.BRIEF, block.until or 0.0
+    return not is_rate_limit, Trait.PART_OF_NODE in check.traits, check.duration, block.until or 0.0
+
+
+def _retry(situation: Situation, what: str, seconds: float) -> _Next:
+    if situation.reported.interval is not None:
+        return _Next(f"{what} {_in_about(seconds)}.", seconds)
+    if not seconds:
+        return _Next(f"{what} at the CronJob's next run.")
+    return _Next(f"{what} at the CronJob's first run after another {_roughly(max(seconds, _MINUTE))}.")
 
 
 def _until_cycle(situation: Situation, due: float) -> float:
@@ -398,11 +440,8 @@ def _countdown(situation: Situation, *, due: float, allowed_at: float) -> _Next:
     seconds = _until_cycle(situation, max(due, allowed_at))
     why = " (a rate limit is used up until then)" if allowed_at > due else _why_wait_is_longer(situation)
     can_move = f"A pod{_in_namespaces(situation.policy)} can move"
-    if situation.reported.interval is not None:
-        return _Next(f"{can_move} {_in_about(seconds)}{why}.", seconds)
-    if not seconds:
-        return _Next(f"{can_move} at the CronJob's next run.")
-    return _Next(f"{can_move} at the CronJob's first run after another {_roughly(max(seconds, _MINUTE))}{why}.")
+    following = _retry(situation, can_move, seconds)
+    return following._replace(sentence=f"{following.sentence.removesuffix('.')}{why}.")
 
 
 def _limits_free_at(situation: Situation) -> dict[object, float]:
@@ -455,6 +494,7 @@ def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[_Wa
         if block.rule in rules:
             blocked.setdefault(service_in(services, *block.texts), []).append(block)
 
+    free_at = _limits_free_at(situation) if situation.reported.misses else {}
     for name in sorted(unmet, key=lambda name: (-services[name].missing, name)):
         if state_of(services[name]) is not ServiceState.MISSED:
             # While its only replica is being replaced, a service is not measured.
@@ -463,9 +503,49 @@ def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[_Wa
             continue
         worst = services[name].worst
         trouble = f"{name} misses its objective" + (f" ({worst})" if worst else "")
-        following = _next_move(situation, records.get(name, []), blocked.get(name, []))
-        measuring = _Next("A pod can move if the miss lasts and its node turns out to be the cause.")
-        yield _line("objective", name, trouble, following or measuring)
+        own_records = records.get(name, [])
+        own_blocks = blocked.get(name, [])
+        if moving := _move_made(situation, own_records, own_blocks) or _halt(situation, despite_observing=True):
+            yield _line("objective", name, trouble, moving)
+            continue
+        why, retry = _next_try(situation, name, own_blocks, free_at)
+        observing = _halt(situation) or _Next("")
+        line = _line("objective", name, trouble, _Next(f"{observing.sentence} {why}"))
+        yield line._replace(message=f"{line.message} {retry.sentence}", in_seconds=retry.in_seconds)
+
+
+def _next_try(
+    situation: Situation, name: str, blocked: Sequence[BlockedMove], free_at: Mapping[object, float]
+) -> tuple[str, _Next]:
+    """Return why no pod moves for a service yet, and when Bayplan looks for a move again."""
+    miss = situation.reported.misses.get(name)
+    lasts_at = miss.lasts_at if miss else 0.0
+    # One pod leaves a node at a time, so a service may have to wait for another's move.
+    allowed_at = max(free_at.get(None, 0.0), min(free_at.get(node, 0.0) for node in miss.nodes)) if miss else 0.0
+    if block := min(_in_enforced(situation, blocked) or blocked, key=_block_order, default=None):
+        why = _describe_block(block)
+        due = max(block.until, allowed_at) if block.until else 0.0
+    elif allowed_at > max(lasts_at, situation.now):
+        why = "A rate limit is used up."
+        due = allowed_at
+    else:
+        why = "A pod can move if the miss lasts and its node turns out to be the cause."
+        return why, _retry(situation, "Bayplan checks that", _until_cycle(situation, lasts_at))
+    return why, _retry(situation, "Bayplan tries again", _until_search(situation, _until_cycle(situation, due)))
+
+
+def _until_search(situation: Situation, seconds: float) -> float:
+    """Delay a cycle to the next that searches for cures. While some are blocked, that follows each look at services."""
+    policy = situation.policy
+    reported = situation.reported
+    if reported.interval is None or not policy.protects_services:
+        return seconds
+    pause = policy.signals.resources[CPU].rate_window
+    # Rare scrapes make the looks rarer, but not the pause after each longer.
+    between_looks = pause + max(0.0, (reported.overload_wait or 0.0) - policy.buoyancy.deschedule_after)
+    slack = reported.interval / 2
+    since_look = (situation.now + seconds - situation.tolerances.at + slack) % between_looks - slack
+    return seconds + pause - since_look if slack < since_look < pause else seconds
 
 
 def _slo_misses(situation: Situation) -> dict[str, tuple[list[EvictionRecord], list[BlockedMove]]]:

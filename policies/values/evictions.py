@@ -54,7 +54,7 @@ class Refusal:
 
     `rail` is the rail's name in logs, events, metrics and the reference (`pdb`, `ready-floor`). `message` gives the
     observed value and the limit in one sentence. `no_surge` is set if a surge would have avoided the refusal.
-    `until` is when a rate limit allows the next eviction. It is only reported.
+    `until` is when the refusal ends, if a clock decides that. It is only reported.
     """
 
     rail: str

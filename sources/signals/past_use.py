@@ -18,8 +18,9 @@ from sources.prometheus.responses import QueryError, QueryRefused, Series, Sourc
 from sources.signals.grids import NodeNameResolver, align_to_step
 from sources.signals.prometheus.narrowing import narrow
 from sources.signals.prometheus.node_selectors import node_pattern
+from sources.signals.prometheus.reader import QuerySource
 from sources.signals.promql.own_series import OwnSeries, find_own_series
-from sources.signals.queries import SampleSource, with_matcher
+from sources.signals.queries import with_matcher
 
 RESOURCES: Final = (CPU, MEMORY)
 FINEST_STEP: Final = 300.0
@@ -134,8 +135,8 @@ class PrometheusUse:
         QueryError: Prometheus does not answer, or has no CPU use of this cluster's nodes.
     """
 
-    def __init__(self, source: SampleSource, cluster: Cluster, *, selector: str | None = None) -> None:
-        self._source = source
+    def __init__(self, source: QuerySource, cluster: Cluster, *, selector: str | None = None) -> None:
+        self.source = source
         self._cluster = cluster
         self._resolver = NodeNameResolver(cluster.nodes, _NODE_LABELS)
         self.selector, self._doubt = (
@@ -155,7 +156,7 @@ class PrometheusUse:
         return self._measured_by(f"count by (node, instance) ({series})")
 
     def _measured_by(self, query: str) -> set[str]:
-        series = self._source.instant(self._selected(query), self._cluster.now)
+        series = self.source.instant(self._selected(query), self._cluster.now)
         return self._cluster.nodes.keys() & {self._resolver.known(single_series.labels) for single_series in series}
 
     def _selected(self, query: str) -> str:
@@ -245,7 +246,7 @@ class PrometheusUse:
         step = float(times[1] - times[0]) if len(times) > 1 else FINEST_STEP
         try:
             span = Span(start=float(times[0]), end=float(times[-1]), step=step)
-            series = self._source.range(self._selected(query), span)
+            series = self.source.range(self._selected(query), span)
         except (QueryRefused, SourceTimedOut) as error:
             too_much = isinstance(error, SourceTimedOut) or error.status in {422, 503}
             if not too_much or len(times) <= _FEWEST_STEPS:

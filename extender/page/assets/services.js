@@ -7,7 +7,7 @@ const serviceOf = (objectives, name) => objectives?.services.find((one) => one.n
 const suspectOf = (objectives, node) => objectives?.suspects.find((one) => one.node === node);
 
 function ServiceRow({ service }) {
-  const { name, state, replicas, message, action, evidence } = service;
+  const { name, state, replicas, message, action, request, evidence } = service;
   return html`<li class="service">
     <span class="headline">
       <${Badge} tone=${SERVICE_TONES[state]}>${state}<//>
@@ -15,6 +15,7 @@ function ServiceRow({ service }) {
       ${state === "missed" && html`<span class="muted">by ${count(replicas.missing)} of ${plural(replicas.measured, "replica")}</span>`}
     </span>
     <p>${message}${action && `; ${action}`}</p>
+    ${request && html`<p>${request.message}</p>`}
     ${evidence && html`<small class="muted">Evidence: ${evidence}</small>`}
   </li>`;
 }

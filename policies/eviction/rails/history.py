@@ -72,7 +72,8 @@ def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refu
     if left <= 0:
         return None
     times = "once" if len(refused) == 1 else f"{len(refused)} times"
-    return Refusal(REFUSED_LATELY, f"its eviction was refused {times}; retrying in {format_duration(left)}")
+    message = f"its eviction was refused {times}; retrying in {format_duration(left)}"
+    return Refusal(REFUSED_LATELY, message, until=context.now + left)
 
 
 IN_FLIGHT: Final = "in-flight"
@@ -225,6 +226,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     return Refusal(
         COOL_DOWN,
         f"{ref} {evicted} from this node{why}: in cool-down for another {format_duration(left)} ({rule})",
+        until=context.now + left,
     )
 
 
@@ -291,7 +293,7 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
         return None
     left = landed + rest - context.now
     message = f"moved here by {describe_move_count(len(moves))}, in cool-down for another {format_duration(left)}"
-    return Refusal(JUST_MOVED, message)
+    return Refusal(JUST_MOVED, message, until=landed + rest)
 
 
 def describe_move_count(moves: int) -> str:
@@ -420,7 +422,7 @@ def _rest(rule: str, context: EvictionContext, *, namespace: str = "") -> Refusa
         f"rule {rule} pauses for another {format_duration(left)}, because {format_count(in_vain, 'move')} in a row "
         f"did not help (eviction.restAfter is {most})"
     )
-    return Refusal(RESTING, message)
+    return Refusal(RESTING, message, until=judged_at + _REST)
 
 
 def moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:

@@ -418,7 +418,9 @@ def check_window(candidate: Candidate, context: EvictionContext) -> Refusal | No
     settings = context.policy.rules.get(candidate.rule)
     if settings is None or not (wait := seconds_until_open(settings.windows, context.now)):
         return None
-    return Refusal(WINDOW, f"rules.{candidate.rule}.windows next opens in {format_duration(wait)}")
+    return Refusal(
+        WINDOW, f"rules.{candidate.rule}.windows next opens in {format_duration(wait)}", until=context.now + wait
+    )
 
 
 def pdb_never_allows(candidate: Candidate, context: EvictionContext) -> bool:

@@ -185,6 +185,7 @@ def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | N
     return Refusal(
         MIN_AGE,
         f"too young: {'bound' if stuck else 'Ready'} for {format_duration(age)}, {setting} is {format_duration(least)}",
+        until=max(known) + least,
     )
 
 

@@ -78,6 +78,7 @@ def _check_trial(candidate: Candidate, moves: Sequence[EvictionRecord], *, now: 
         MOVED_IN_VAIN,
         f"{last.pod} {tried} already, and that did not show that the node is the cause; "
         f"the next trial is in {format_duration(last.at + _DAY - now)}",
+        until=last.at + _DAY,
     )
 
 
@@ -161,4 +162,5 @@ def _check_in_vain(moves: Sequence[EvictionRecord], *, now: float) -> Refusal | 
         MOVED_IN_VAIN,
         f"this service is no faster after {format_count(len(failed), 'move')}, so load may not be the cause; "
         f"the next try is in {format_duration(left)}",
+        until=now + left,
     )

@@ -99,7 +99,7 @@ def _learn_service(
     ]
     return Service(
         objective=declared.text,
-        worst=_describe_slowest(replicas, warm),
+        worst=describe_slowest(replicas, warm),
         measured=len(replicas),
         missing=sum(replica.misses for replica in replicas),
         crowded=len(crowded),
@@ -142,7 +142,8 @@ def _missed_samples(replicas: Sequence[Replica], unexplained: Collection[str]) -
             yield sample._replace(weight=_DOUBTFUL)
 
 
-def _describe_slowest(replicas: Sequence[Replica], warm: Sequence[Replica]) -> str:
+def describe_slowest(replicas: Sequence[Replica], warm: Sequence[Replica]) -> str:
+    """Put the latency of the slowest replica into words."""
     slowest = max(replicas, key=lambda replica: (replica.latency, -replica.slack), default=None)
     if slowest is None:
         return ""

@@ -1,9 +1,11 @@
 """The parts of the report that tell what the descheduler is waiting for. Earlier releases wrote only some of them."""
 
 from collections.abc import Mapping
+from dataclasses import asdict
 from typing import Any
 
-from policies.explain.situation import BlockedMove, NodeOverload, Reported
+from policies.explain.higher_request import HigherRequest
+from policies.explain.situation import BlockedMove, NodeOverload, OpenMiss, Reported
 from policies.values.status import STALE, WAITS_FOR_REPLICA
 from sources.kube.decode.fields import rfc3339, unix_seconds, unix_seconds_or_none
 
@@ -14,6 +16,27 @@ def encode_overloads(overloads: Mapping[str, NodeOverload]) -> list[dict[str, An
         {"node": node, "resource": found.resource, "score": round(found.score, 3), "since": rfc3339(found.since)}
         for node, found in overloads.items()
     ]
+
+
+def encode_misses(misses: Mapping[str, OpenMiss]) -> list[dict[str, Any]]:
+    """Return `lastRun.misses`."""
+    return [
+        {"service": service, "nodes": [*miss.nodes], "lastsAt": rfc3339(miss.lasts_at)}
+        | ({"request": asdict(miss.request)} if miss.request else {})
+        for service, miss in misses.items()
+    ]
+
+
+def decode_misses(run: Mapping[str, Any]) -> dict[str, OpenMiss]:
+    """Read `lastRun.misses`."""
+    return {
+        stored["service"]: OpenMiss(
+            nodes=tuple(stored["nodes"]),
+            lasts_at=unix_seconds(stored["lastsAt"]),
+            request=HigherRequest(**stored["request"]) if "request" in stored else None,
+        )
+        for stored in run.get("misses") or ()
+    }
 
 
 def decode_reported(status: Mapping[str, Any], *, now: float) -> Reported:
@@ -31,6 +54,7 @@ def decode_reported(status: Mapping[str, Any], *, now: float) -> Reported:
         interval=run.get("interval"),
         overload_wait=run.get("overloadWait"),
         overloads={stored["node"]: _overload(stored) for stored in run.get("overloads") or ()},
+        misses=decode_misses(run),
         blocked=tuple(_blocked(decision) for decision in run.get("decisions") or () if "rail" in decision),
         no_plan=no_plan.get("reason"),
         no_plan_at=unix_seconds_or_none(no_plan.get("at")),
@@ -48,6 +72,6 @@ def _blocked(decision: Mapping[str, Any]) -> BlockedMove:
         message=decision.get("message", ""),
         node=decision.get("node"),
         pod=decision.get("pod"),
-        texts=tuple(decision.get(key, "") for key in ("trouble", "reason", "workload")),
+        texts=tuple(decision.get(key, "") for key in ("reason", "trouble", "workload")),
         until=unix_seconds_or_none(decision.get("until")),
     )

@@ -1,4 +1,4 @@
-"""Read HorizontalPodAutoscalers, which count a surge's extra pod."""
+"""Read HorizontalPodAutoscalers, which count a surge's extra pod, and may scale by a pod's request."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -24,22 +24,24 @@ def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], A
 
 def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
     spec = raw["spec"]
-    targets = _of_memory(spec.get("metrics") or ())
-    measured = _of_memory((raw.get("status") or {}).get("currentMetrics") or ())
+    targets = _of("memory", spec.get("metrics") or ())
+    cpu_targets = (metric["target"] for metric in _of("cpu", spec.get("metrics") or ()).values())
+    measured = _of("memory", (raw.get("status") or {}).get("currentMetrics") or ())
     ratios = (_ratio(measured.get(key, {}).get("current") or {}, metric["target"]) for key, metric in targets.items())
     scales_up = ((spec.get("behavior") or {}).get("scaleUp") or {}).get("selectPolicy") != "Disabled"
     autoscaler = Autoscaler(
         name=raw["metadata"]["name"],
         max_replicas=int(spec["maxReplicas"]) if scales_up else 0,
         memory_ratio=max(ratios, default=0.0),
+        by_cpu_request=any("averageUtilization" in target for target in cpu_targets),
     )
     return (spec["scaleTargetRef"]["kind"], spec["scaleTargetRef"]["name"]), autoscaler
 
 
-def _of_memory(metrics: Iterable[_Raw]) -> dict[str, _Raw]:
-    """Return the metrics of memory by container. That of the whole pod has the empty name."""
+def _of(resource: str, metrics: Iterable[_Raw]) -> dict[str, _Raw]:
+    """Return the metrics of a resource by container. That of the whole pod has the empty name."""
     sources = (metric.get("resource") or metric.get("containerResource") or {} for metric in metrics)
-    return {source.get("container") or "": source for source in sources if source.get("name") == "memory"}
+    return {source.get("container") or "": source for source in sources if source.get("name") == resource}
 
 
 def _ratio(current: _Raw, target: _Raw) -> float:

@@ -168,7 +168,7 @@ def test_policy_check_lists_objectives_and_probes_slos_beside_the_kubelets(insta
     text, live = check(fake), json.loads(check(fake, "-ojson").stdout)["live"]
 
     assert (text.exit_code, "1 of 2" in text.output) == (Exit.OK, True)
-    assert [*live["objectives"][0].values()] == ["shop/web", P99, 2, 1, ISTIO, None]
+    assert [*live["objectives"][0].values()] == ["shop/web", P99, 2, 1, 1, ISTIO, None]
     assert [one["query"] for one in live["queries"]] == ["own"]
     assert ["gave 0 series" in one for one in live["warnings"]] == [False, True]
 

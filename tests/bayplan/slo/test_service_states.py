@@ -52,9 +52,9 @@ def api(monkeypatch):
 def test_status_lists_the_most_pressing_first_and_keeps_text_as_text():
     text, found = status(), status("-ojson")["objectives"]
 
-    assert "Objectives: 1 missed, 1 disabled, 1 met\ndefault/web missed by 1 of 3\n" in text
-    assert WEB_TEXT.replace("; ", " ") in " ".join(text.replace("; ", " ").split())
-    assert "default/cart disabled\nexpected one objective, got '<b>\\x1b[2J\\nfast'\n" in text
+    assert "Objectives: 1 missed, 1 disabled, 1 met\ndefault/web missed by 1 of 3 p99 410 ms against 250" in text
+    assert WEB_TEXT in status("-owide")
+    assert "default/cart disabled expected one objective, got '<b>\\x1b[2J\\nfast'\n" in text
     assert "Suspect: n2, where" in text
     assert [one["tolerates"] for one in found["services"]] == [0.7, None, 0.3]
 
@@ -118,8 +118,8 @@ MOVED = {"verification": Verification(landing=Landing.MOVED)}
         ({}, "moving its neighbour default/p off n1"),
         ({"state": RecordState.OBSERVED}, "would move its neighbour default/p off n1"),
         (MOVED | {"workload": WorkloadRef("Deployment", "default", "web")}, "moved its pod default/p off n1"),
-        (MOVED | {"at": NOW - 3600}, "default/q stays (pdb: allows 0)"),
-        ({"rule": "nodeTaints"}, "default/q stays (pdb: allows 0)"),
+        (MOVED | {"at": NOW - 3600}, None),
+        ({"rule": "nodeTaints"}, None),
     ],
 )
 def test_a_move_belongs_to_the_service_that_it_is_for(changes, action):
@@ -127,10 +127,9 @@ def test_a_move_belongs_to_the_service_that_it_is_for(changes, action):
     neighbour = {"at": NOW, "workload": WorkloadRef("Deployment", "default", "api")}
     record = replace(make_record("p", state=RecordState.ACCEPTED), **(why | neighbour | changes))
     record = record if "workload" in changes else record.noting(sufferers={"uid": 1.0})
-    refusal = why | {"pod": "default/q", "rail": "pdb", "message": "allows 0"}
     describer = ServiceDescriber(KNOWN, now=NOW)
 
-    describer.add_actions(load_preset("recommended-v2").policy, [record], {"decisions": [refusal]})
+    describer.add_actions(load_preset("recommended-v2").policy, [record])
 
     assert [one["action"] for one in describer.services()] == [action, None, None]
 
@@ -151,7 +150,8 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
         text = explain("workload", "shop/web")
 
     guess = r"this service is taken to do well on nodes below \d+% CPU, which is a guess so far"
-    assert re.search(rf"shop/web \(missed by 1 of 1\): p99 \d+ ms against 250; {guess}; shop/\S+ stays", text)
+    assert re.search(rf"shop/web \(missed by 1 of 1\): p99 \d+ ms against 250; {guess}", text)
+    assert re.search(r"only observes .+ shop/\S+ stays: .+ Bayplan tries again", text)
     assert re.search(r"wants it moved \(rule objectives.*only a trial of one pod can show", text)
 
 

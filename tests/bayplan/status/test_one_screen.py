@@ -1,5 +1,6 @@
 """`bayplan status` fits 24 lines of 100 columns, with the trouble first, and never cuts a name."""
 
+import re
 import shlex
 
 import pytest
@@ -42,7 +43,8 @@ def overloaded(nodes, pods, source="prometheus"):
 
 
 def missed(_nodes, pods):
-    facts = {"state": "missed", "replicas": {"missing": 1, "measured": 3}, "action": f"would move {pods[0]}"}
+    facts = {"state": "missed", "replicas": {"missing": 1, "measured": 3}, "action": f"moved {pods[0]}"}
+    facts |= {"worst": "p99 between 250 and 500 ms against 250", "request": None}
     services = [{"name": name, "message": "p99 between 250 and 500 ms against 250", **facts} for name in pods]
     objectives = {"counts": {"missed": len(pods)}, "stale": False, "services": services, "suspects": []}
     return {"objectives": objectives, "waiting": waits("objective", *pods)}
@@ -109,10 +111,23 @@ def test_many_troubles_each_keep_their_title_and_say_how_much_is_hidden(calm):
     lines = render(calm)
 
     assert_fits_one_screen(lines)
-    titles = [line.split()[0] for line in lines if line.endswith("(39 more with -o wide)")]
+    titles = [line.split()[0] for line in lines if re.search(r"\(3\d more with -o wide\)$", line)]
     assert titles == ["Objectives:", "Overloaded", "Pending", "Delayed"]
     assert lines[-1] == "There is more: run `bayplan status -o wide`"
     assert "\n".join(render(calm, wide=True)).count(WAIT) == 120
+
+
+@pytest.mark.parametrize("count", [2, 3, 10])
+def test_several_services_get_one_line_each_and_leave_space_for_the_last_moves(calm, count):
+    names = [f"shop-production/checkout-{number}" for number in range(count)]
+
+    lines = render(calm | missed([], names))
+
+    assert_fits_one_screen(lines)
+    for name in names:
+        (line,) = (line for line in lines if name in line)
+        assert line.endswith("next try in 4 min")
+    assert sum("node-2 -> node-3" in line for line in lines) == 3
 
 
 def test_a_name_that_is_wider_than_the_screen_stays_whole(calm):

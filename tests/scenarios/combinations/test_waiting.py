@@ -122,7 +122,7 @@ def test_a_move_that_waits_for_a_rate_limit_starts_at_the_stated_time(install):
         assert abs(entry["inSeconds"] - (first_move_at(shop) - at)) <= CYCLE, entry
 
 
-def test_a_missed_objective_has_a_line_without_a_time_until_its_move_ends(install):
+def test_a_missed_objective_has_a_line_with_a_time_until_its_move_ends(install):
     with install("prometheus-15s", objective="missed") as shop:
         shop.wait(300)
         shop.crowd_web()
@@ -132,8 +132,9 @@ def test_a_missed_objective_has_a_line_without_a_time_until_its_move_ends(instal
 
     assert seen
     assert all(entry["message"].startswith("shop/web misses its objective (p99 ") for _, entry in seen)
-    assert all(entry["inSeconds"] is None for _, entry in seen)
-    assert re.fullmatch(r"shop/web missed its objective\. shop/web-\S+ is moving: .+", under_way["message"])
+    assert all(entry["inSeconds"] is not None for _, entry in seen)
+    assert all(at + entry["inSeconds"] <= first_move_at(shop) + CYCLE for at, entry in seen)
+    assert re.fullmatch(r"shop/web misse[sd] its objective.*\. shop/web-\S+ is moving: .+", under_way["message"])
 
 
 def test_a_pod_that_fits_on_no_node_is_told_so_without_a_time(install):

@@ -85,6 +85,25 @@ spec:
                         resource: {type: string, description: The node's most loaded resource.}
                         score: {type: number, description: "Its load, where 1 is full."}
                         since: {type: string, format: date-time, description: "When the overload began, as far back as Bayplan looks."}
+                  misses:
+                    type: array
+                    description: Up to 50 of the services that miss their latency objective.
+                    items:
+                      type: object
+                      required: [service, nodes, lastsAt]
+                      properties:
+                        service: {type: string, description: The workload's namespace and name.}
+                        nodes: {type: array, items: {type: string}, description: Some of the nodes on which it misses.}
+                        lastsAt: {type: string, format: date-time, description: When the miss has lasted long enough for a move.}
+                        request:
+                          type: object
+                          description: A higher CPU request that may help. Bayplan does not set it.
+                          required: [kind, container, cpu, message]
+                          properties:
+                            kind: {type: string, description: The workload's kind.}
+                            container: {type: string, description: "The container to change, if its name is known."}
+                            cpu: {type: string, description: The request to set. It is empty if no node is large enough.}
+                            message: {type: string, description: The advice in words.}
                   omitted: {type: integer, description: Decisions left out of the list below.}
                   decisions:
                     type: array
