@@ -58,7 +58,6 @@ _HALTS: Final[Mapping[str | None, str]] = {
 _PLAIN_BLOCKS: Final = {
     NO_DESTINATION: "no other node can take it",
     NO_HEADROOM: "the other nodes are too busy",
-    NO_USEFUL_MOVE: "a move would not help enough",
     CLUSTER_OVERLOADED: "the whole cluster is overloaded, so add nodes",
     NO_HISTORY: "Bayplan has not measured for long enough",
     "fresh-samples": "the effect of the last move is not measured yet",
@@ -286,6 +285,8 @@ def _describe_block(block: BlockedMove) -> str:
         return "A rate limit is used up."
     plain = _PLAIN_BLOCKS if block.until is None else _TIMED_BLOCKS
     why = plain.get(block.check, block.message).rstrip(".")
+    if block.check == NO_USEFUL_MOVE:  # it begins with what rules out the best node, and then counts the others
+        why = why.partition("; ")[0]
     if block.pod is None:
         return f"No pod moves for now: {why}."
     return f"No pod may move for now. {block.pod} stays: {without_pod_name(why, block.pod)}."

@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 import numpy as np
@@ -317,6 +317,7 @@ class RemainingNodes:
 
     open: Mask
     reasons: Counter[str]
+    rejected: list[RejectedNodes] = field(default_factory=list)
 
     @staticmethod
     def over(rows: Mask) -> RemainingNodes:
@@ -329,6 +330,7 @@ class RemainingNodes:
         count = int(np.count_nonzero(closed))
         if count:
             self.reasons[reason] += count
+            self.rejected.append(RejectedNodes(reason, closed))
             self.open ^= closed
 
 

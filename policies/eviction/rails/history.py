@@ -1,10 +1,12 @@
 """Rails that check the ledger for earlier evictions: what is in flight, cool-downs, back-off and resting rules."""
 
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from typing import Final
 
 from policies.eviction.benefit import is_for_load, is_no_better, verdict_of
 from policies.eviction.context import EvictionContext
+from policies.eviction.ended_reasons import has_service_left
 from policies.eviction.rails import max_in_flight
 from policies.eviction.rails.checkpoints import moves_with_siblings
 from policies.eviction.slow_starts import time_to_start, wait_for, wait_for_replacement
@@ -281,10 +283,11 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
 
     `eviction.coolDown.initial` is multiplied by `factor` for each further move, up to `max`. A paced plan may move a
     pod a second time without that wait. A pod that gets less CPU since its move does not wait either.
+    A move for a service no longer counts once that service's pod has left, nor do the moves before it.
     """
     if candidate.is_correction:
         return None
-    moves = _moves(candidate.pod.uid, context)
+    moves = [*takewhile(lambda move: not has_service_left(move, context), _moves(candidate.pod.uid, context))]
     if not moves or (len(moves) == 1 and context.purpose and max_in_flight.is_paced(candidate, context)):
         return None
     landed = max(moves[0].at, moves[0].verification.ready_at or 0.0)

@@ -62,6 +62,7 @@ from policies.values.signals import Floats, NodeStanding
 MAX_ALTERNATIVES: Final = 20  # how many destinations a move's record lists
 _MANY: Final = 100  # with more destinations than this, they are built on demand
 _NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
+_CLAUSES: Final = ("that ", "with ", "where ", "whose ", "on which ")  # begin the reasons that follow a noun
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +116,8 @@ class DestinationSearch:
     useless: Counter[str]
     # The best three of those unhelpful nodes, for the refusal's message.
     afterwards: tuple[Destination, ...] = ()
+    # Why the one of them with the most room is ruled out, if no destination is left.
+    nearest_miss: str = ""
     # The placeholders' highest priority. It is set only if the pod would have to preempt a placeholder.
     preempts_up_to: int | None = None
 
@@ -141,6 +144,8 @@ class DestinationSearch:
                 f"{destination.node} {format_share(1 - destination.headroom)}" for destination in self.afterwards
             )
             text += f"; load after the move: {best}"
+        if self.nearest_miss:
+            text = f"{self.nearest_miss}; {text}"
         return f"{text}; not feasible: {_counted(self.closed)}" if self.closed else text
 
 
@@ -215,7 +220,19 @@ def _search(
         closed=feasible.reasons,
         useless=useful.reasons,
         afterwards=_ranked(suitable_and_measured & ~useful.open, headroom, forecast)[:_NAMED],
+        nearest_miss=_nearest_miss(candidate, forecast, useful),
     )
+
+
+def _nearest_miss(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> str:
+    """Say why the feasible node with the most room is ruled out. The reasons against the others matter less."""
+    if useful.open.any() or not useful.rejected:
+        return ""
+    feasible = np.flatnonzero(np.logical_or.reduce([rejected.rows for rejected in useful.rejected]))
+    row = feasible[np.nan_to_num(forecast.headroom_with(candidate)[feasible], nan=-np.inf).argmax()]
+    reason = next(rejected.reason for rejected in useful.rejected if rejected.rows[row])
+    link = "is one" if reason.startswith(_CLAUSES) else "is ruled out:"
+    return f"the node with the most room, {forecast.occupancy.rows.nodes[row].name}, {link} {reason}"
 
 
 def _feasible_nodes(

@@ -69,7 +69,7 @@ class Nodes(Flag):
     CONGESTED = auto()  # has less headroom than `buoyancy.filterBelow`
     CAUSING_REPAIRS = auto()  # the pod would break a constraint there, and another rule would then move pods
     STEERED = auto()  # the workload is steered away from it after a recent eviction
-    LEFT_LATELY = auto()  # the pod was moved off it within the hour
+    LEFT_LATELY = auto()  # the pod was moved off it within the hour, for a reason that still holds
     KEPT_ROOM = auto()  # its free room is kept for larger pods
     RELIEVED = auto()  # lately lost a pod for lack of memory
     OTHER_PLATFORM = auto()  # has an architecture or operating system that the pod's image may not support

@@ -8,6 +8,7 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.ended_reasons import has_reason_ended
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.packed_nodes import empty_packed_nodes
@@ -26,7 +27,7 @@ from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
-from policies.scope import service_of, sick_nodes, steered_nodes
+from policies.scope import service_of, sick_nodes, steers
 from policies.values.cluster import is_unsettled
 from policies.values.evictions import Action, Candidate, Urgency
 from policies.values.formatting import format_share
@@ -117,7 +118,8 @@ def _congested(forecast: ClusterForecast) -> RejectedNodes:
 def _relieved(forecast: ClusterForecast) -> Iterator[str]:
     context = forecast.context
     for record in context.view.records.after(context.now - _STILL_GROWING_FOR, among=may_count):
-        if context.policy.urgency_of(record.rule) is Urgency.MEMORY and context.counts(record):
+        was_for_memory = context.policy.urgency_of(record.rule) is Urgency.MEMORY and context.counts(record)
+        if was_for_memory and not has_reason_ended(record, context):
             yield record.node
 
 
@@ -136,7 +138,10 @@ def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[Re
 def _steered(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     context = forecast.context
     records = context.view.workload_records(context.cluster.workload_of.get(pod.uid))
-    if steered := steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source):
+    avoid_source = context.policy.steering.avoid_source
+    recent = (move for move in records if steers(move, now=context.now, avoid_source=avoid_source))
+    # Only a reservation overrides the extender, which keeps new pods off these nodes for the whole time.
+    if steered := {move.node for move in recent if not (context.is_reserved(pod) and has_reason_ended(move, context))}:
         yield RejectedNodes("with a recent eviction of this workload", forecast.occupancy.rows.named(steered))
 
 
@@ -147,11 +152,10 @@ def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]
 
 
 def nodes_left_lately(pod: Pod, context: EvictionContext) -> list[str]:
-    """Return the nodes that a pod's predecessors were moved off within the hour."""
+    """Return the nodes that a pod's predecessors were moved off within the hour, for a reason that still holds."""
     earlier = moves_that_led_to(Candidate(pod=pod, node=pod.node or "", rule="", reason=""), context)
-    return [
-        record.node for record in earlier if record.action is Action.MOVE and record.at + NO_RETURN_FOR > context.now
-    ]
+    recent = (move for move in earlier if move.action is Action.MOVE and move.at + NO_RETURN_FOR > context.now)
+    return [move.node for move in recent if not has_reason_ended(move, context)]
 
 
 def nodes_of_other_platforms(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:

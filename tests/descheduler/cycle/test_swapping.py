@@ -41,7 +41,7 @@ def test_refusal_of_the_single_move_names_the_swap():
     (line,) = process.run().decisions
 
     swap = process.queue.peek(SWAP).purpose.swap_of("uid-big-0")
-    assert line.message.startswith("a swap with default/small-0 on n2 is planned; alone, the pod fits on 2 of")
+    assert line.message.startswith("a swap with default/small-0 on n2 is planned; alone, the node with the most")
     assert (
         swap.partner.reason
         == "n1's CPU is overloaded. This pod trades places with default/big-0, which runs there and uses more"

@@ -89,8 +89,8 @@ def test_node_that_is_not_measured_in_full_is_no_destination(changes: dict[str, 
     found = _search({"n1": make_standing("n1", 4.6), "n2": make_standing("n2", 1.0, **changes)})
 
     assert (
-        _message(found)
-        == "no-useful-move: the pod fits on 1 of 1 nodes, but moving would not help: 1 not fully measured"
+        _message(found) == "no-useful-move: the node with the most room, n2, is ruled out: not fully measured; "
+        "the pod fits on 1 of 1 nodes, but moving would not help: 1 not fully measured"
     )
 
 
@@ -266,7 +266,8 @@ def test_useless_and_infeasible_nodes_are_told_apart() -> None:
     found = _search(standings, nodes=nodes)
 
     assert _message(found) == (
-        "no-useful-move: the pod fits on 5 of 6 nodes, but moving would not help: "
+        "no-useful-move: the node with the most room, n2, is ruled out: too busy (threshold 90%); "
+        "the pod fits on 5 of 6 nodes, but moving would not help: "
         "5 too busy (threshold 90%); "
         "load after the move: n2 108%, n3 110%, n4 112%; not feasible: 1 cordoned"
     )

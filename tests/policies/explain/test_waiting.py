@@ -140,6 +140,13 @@ def test_the_pod_that_came_closest_to_moving_is_named():
     assert line(reported=reported).endswith("No pod may move for now. a/web stays: no other node can take it.")
 
 
+def test_what_rules_out_the_best_node_is_named():
+    why = "the node with the most room, n3, is ruled out: not fully measured"
+    reported = blocked(block("no-useful-move", "a/web", f"{why}; the pod fits on 2 of 2 nodes"))
+
+    assert line(reported=reported).endswith(f"a/web stays: {why}.")
+
+
 def test_a_long_message_of_a_safety_check_is_cut_off():
     message = line(reported=blocked(block("pdb", "a/web", "many words " * 40)))
 

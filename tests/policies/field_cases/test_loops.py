@@ -32,7 +32,7 @@ def test_fc_005_pod_too_big_for_any_headroom_stays_however_often_one_looks() -> 
         outcomes = run(case, now=NOW + 60 * cycle)
 
         assert chosen(outcomes) == []
-        assert refusals(outcomes)["big-0"].startswith("no-useful-move: the pod fits on 2 of 3 nodes, but moving")
+        assert "the pod fits on 2 of 3 nodes, but moving" in refusals(outcomes)["big-0"]
         assert "load after the move: n2 120%, n3 120%" in refusals(outcomes)["big-0"]
 
 

@@ -20,6 +20,7 @@ from tests.policies.feasibility.places import HOST, labelled
 from tests.policies.rules.repair.repairs import evenly
 from tests.policies.situations import make_record, make_standing, make_standings
 
+CROWDED = {"node.cpu": 1.1, "pod.cpu": 0.3}
 KEPT = {
     "policy": {"plan": {"keepRoom": [{"requests": {"cpu": "5"}}]}},
     "nodes": {"n3": {"cpu": 5250}},
@@ -43,6 +44,11 @@ def vain(pod="web-9", **changes):
         (Nodes.LEFT_LATELY, left(replacement="web-0", ago=HOUR - 1), True),
         (Nodes.LEFT_LATELY, left(replacement="web-0", ago=HOUR), False),
         (Nodes.LEFT_LATELY, left(replacement="web-0", **RESTARTED), False),
+        (Nodes.LEFT_LATELY, left(replacement="web-0", evidence=CROWDED), False),
+        (Nodes.LEFT_LATELY, left(replacement="web-0", evidence=CROWDED | {"pod.cpu": 1.0}), True),
+        (Nodes.LEFT_LATELY, left(replacement="web-0", evidence=CROWDED | {"correction": 1.0}), True),
+        (Nodes.LEFT_LATELY, left(replacement="web-0", evidence={"sufferer.uid-gone": 1.0}), False),
+        (Nodes.RELIEVED, left(rule="memory", evidence=CROWDED), False),
         (Nodes.STEERED, left(), True),
         (Nodes.KEPT_ROOM, KEPT | {"victims": [victim(pod={"cpu": 151})]}, True),
         (Nodes.KEPT_ROOM, KEPT | {"victims": [victim(pod={"cpu": 50})]}, False),

@@ -1,0 +1,36 @@
+"""Tells whether the reason why a pod had to leave a node has ended, so that the bans from that move can end too.
+
+A quiet node proves nothing, because load comes back. So the reason ends only when the pods behind it have left.
+A move that blamed the node itself, or that was not for load, keeps its bans for their whole time.
+"""
+
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.values.evictions import EvictionRecord
+from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
+
+_CROWDED: Final = 0.25  # of a node; arbitrary: more than its daemons use
+
+
+def has_reason_ended(move: EvictionRecord, context: EvictionContext) -> bool:
+    """Return whether the service that a pod made way for, or else all the pods that crowded it, have left its node."""
+    if move.sufferers:
+        return has_service_left(move, context)
+    blames_node = move.is_correction or (bool(move.for_services) and move.tolerated_use is None)
+    # Without a measurement of the pod, all of the load may have been its own.
+    others = (load - move.pod_scores.get(resource, load) for resource, load in move.node_scores.items())
+    if blames_node or max(others, default=0.0) < _CROWDED:
+        return False
+    stayed = (pod for pod in _residents(move, context) if (pod.bound_at or 0.0) <= move.at)
+    return all(pod.static or traits_of(pod.owner).per_node for pod in stayed)
+
+
+def has_service_left(move: EvictionRecord, context: EvictionContext) -> bool:
+    """Return whether a pod made way for a service's replica that is gone. What they tolerate protects the others."""
+    return bool(move.sufferers) and not any(pod.uid in move.sufferers for pod in _residents(move, context))
+
+
+def _residents(move: EvictionRecord, context: EvictionContext) -> list[Pod]:
+    return [pod for pod in context.view.pods_on.get(move.node, ()) if not pod.terminating]
