@@ -15,7 +15,7 @@ from typing import Final
 
 import numpy as np
 
-from policies.values.load_evidence import is_load_likely
+from policies.values.load_evidence import is_load_likely, is_load_shown
 from policies.values.signals import Floats
 from policies.values.tolerances import LEAST_WEIGHT, SHARED_UP_TO, CurvePoint, Service
 
@@ -23,6 +23,7 @@ _STEP: Final = 0.05  # of use; the samples within one step are averaged
 _MOST_WEIGHT: Final = 30.0  # of one step, so that it follows a change
 _FORGOTTEN: Final = 0.05
 _HALF_LIFE: Final = 12 * 3600.0  # seconds; yesterday's peak is still known today
+_LAST_MISS_HALF_LIFE: Final = 7 * 86400.0
 _USUAL_SLOPE: Final = 1.5  # measured for nginx with honest CPU requests
 _STEEPEST: Final = 3.0  # measured for nginx with far too low CPU requests
 _WIDE: Final = 0.15  # of use; samples this far apart show a slope
@@ -46,10 +47,22 @@ def log_ratios(slacks: Floats) -> Floats:
     return np.asarray(np.log(np.clip(1.0 - slacks, _FASTEST, _SLOWEST)))
 
 
-def faded(curve: Iterable[CurvePoint], seconds: float) -> tuple[CurvePoint, ...]:
-    """Return the points with the weight that is left after some time."""
+def faded(curve: Sequence[CurvePoint], seconds: float) -> tuple[CurvePoint, ...]:
+    """Return the points with the weight that is left after some time.
+
+    A cured service stays off busy nodes, and gives no more samples there. So its last one counts for a week, if the
+    curve shows that load has caused the miss.
+    """
+    is_shown = is_load_shown(curve)
     left = 0.5 ** (seconds / _HALF_LIFE)
-    return tuple(CurvePoint(use, ratio, weight * left) for use, ratio, weight in curve if weight * left > _FORGOTTEN)
+    points = []
+    for point in curve:
+        weight = point.weight * left
+        if is_shown and point.log_ratio > 0 and point.weight >= LEAST_WEIGHT:
+            weight = max(weight, min(1.0, point.weight) * 0.5 ** (seconds / _LAST_MISS_HALF_LIFE))
+        if weight > _FORGOTTEN:
+            points.append(point._replace(weight=weight))
+    return tuple(points)
 
 
 def with_samples(curve: Iterable[CurvePoint], samples: Iterable[CurvePoint]) -> tuple[CurvePoint, ...]:

@@ -5,8 +5,8 @@ import random
 
 import pytest
 
-from policies.buoyancy.slo_latency_curve import faded, log_ratio, tolerated_use, with_samples
-from policies.values.tolerances import CurvePoint
+from policies.buoyancy.slo_latency_curve import faded, log_ratio, observed_limit, tolerated_use, with_samples
+from policies.values.tolerances import CurvePoint, Service
 
 
 def curve(times_objective):
@@ -54,3 +54,23 @@ def test_yesterdays_peak_is_remembered_and_last_weeks_is_not():
 
     assert tolerated_use(faded(peak, 86400)) == tolerated_use(peak)
     assert faded(peak, 7 * 86400) == ()
+
+
+def after_hours(points, hours):
+    """Let a service be well on a quiet node for some hours."""
+    for _ in range(hours):
+        points = with_samples(faded(points, 3600), curve({0.2: 0.3}))
+    return points
+
+
+def test_one_clear_miss_keeps_a_cured_service_off_busy_nodes_for_a_week():
+    cured = curve({0.2: 0.3, 0.64: 4})
+
+    assert observed_limit(Service(tolerates=0.4, curve=after_hours(cured, 6 * 24))) == 0.5
+    assert observed_limit(Service(tolerates=0.4, curve=after_hours(cured, 8 * 24))) == math.inf
+
+
+def test_a_miss_that_may_be_noise_is_forgotten_within_three_days():
+    doubtful = curve({0.2: 0.3, 0.25: 4})
+
+    assert all(point.log_ratio < 0 for point in after_hours(doubtful, 72))
