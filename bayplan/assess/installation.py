@@ -1,7 +1,6 @@
 """What an assessment takes from an installation: the nodes that it finds overloaded, and the use that it measures."""
 
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
@@ -9,15 +8,11 @@ from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.overload import Overload
 from bayplan.cluster.signals import NoExtenderError, read_measurements
 from bayplan.policy.choice import ChosenPolicy
-from bayplan.slo.probes import read_tolerances
+from bayplan.slo.probes import read_services
 from bayplan.status.reading import StatusReader
-from descheduler.reporting import reporter
 from policies.model.policy import Policy
 from policies.values.resources import CPU
-from sources.kube.api import ApiError
 from sources.kube.client import KubeClient
-from sources.kube.custom_resources import reports_path
-from sources.kube.report.waiting import decode_misses
 from sources.signals.past_use import RESOURCES, PresentUse
 
 _PARALLEL_REQUESTS: Final = 8
@@ -49,12 +44,7 @@ def with_installation(inputs: AssessInputs, api: KubeClient, chosen: ChosenPolic
 def _with_reported_services(
     inputs: AssessInputs, api: KubeClient, chosen: ChosenPolicy, namespace: str
 ) -> AssessInputs:
-    known = read_tolerances(api, namespace, policy_hash=chosen.loaded.hash, at=inputs.cluster.now)
-    misses = {}
-    if any(service.missing for service in known.services.values()):
-        with suppress(ApiError):
-            report = api.request("GET", reports_path(namespace, reporter.NAME)).body
-            misses = decode_misses(report.get("status", {}).get("lastRun", {}))
+    known, misses = read_services(api, namespace, policy_hash=chosen.loaded.hash, at=inputs.cluster.now)
     requests = {name: miss.request for name, miss in misses.items() if miss.request}
     return replace(inputs, reported_services=known, reported_requests=requests)
 

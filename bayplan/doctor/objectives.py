@@ -8,7 +8,7 @@ from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import PROMETHEUS, InstallationReader
 from bayplan.doctor.signals import connect_from_here
 from bayplan.slo.findings import objective_findings
-from bayplan.slo.probes import probe_objectives, read_tolerances
+from bayplan.slo.probes import probe_objectives, read_services
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import name_some
 from policies.values.pods import LATENCY
@@ -20,7 +20,7 @@ def check_objectives(installation: InstallationReader) -> Iterator[Finding]:
     """Report how objectives are measured, those without effect, and suspect nodes."""
     loaded = installation.loaded
     cluster = replace(installation.cluster(NODES, PODS), now=installation.clock.now())
-    known = read_tolerances(installation.api, installation.namespace, policy_hash=loaded.hash, at=cluster.now)
+    known, _ = read_services(installation.api, installation.namespace, policy_hash=loaded.hash, at=cluster.now)
     probes = probe_objectives(loaded.policy, cluster, known=known, connect=lambda: connect_from_here(installation))
     # An outage explains only the findings that quote its error, whether this machine or the descheduler got it.
     troubles = _last_troubles(installation)

@@ -19,7 +19,7 @@ from bayplan.explain.load import measured_scores
 from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.policy.choice import NoInstalledPolicy, installed_policy
 from bayplan.slo.findings import objective_findings
-from bayplan.slo.probes import ANNOTATED_KINDS, ObjectiveProbes, probe_objectives, read_tolerances
+from bayplan.slo.probes import ANNOTATED_KINDS, ObjectiveProbes, probe_objectives, read_services
 from bayplan.tables import console
 from bayplan.terminal import echo
 from policies.model.fields import duration_text
@@ -97,7 +97,7 @@ def probe_cluster(
                 service = "descheduler" if policy.steers_by_webhook else "extender"
                 echo(f"using the {service}'s results, for nodes only: {why}", err=True)
         now = clock.now()
-        known = read_tolerances(api, namespace, policy_hash=content_hash(policy), at=now)
+        known, _ = read_services(api, namespace, policy_hash=content_hash(policy), at=now)
         connect = partial(open_prometheus, local.signals.prometheus, api, at=now, namespace=namespace, direct=direct)
         return _with_objectives(report, probe_objectives(local, replace(listed, now=now), known=known, connect=connect))
 

@@ -13,6 +13,7 @@ from typing import Any, Final
 import numpy as np
 
 from descheduler.reporting import reporter
+from policies.explain.situation import OpenMiss
 from policies.model.policy import Policy
 from policies.slo.latency_objectives import Goals, WorkloadGoal, find_goals
 from policies.values.cluster import Cluster
@@ -22,6 +23,7 @@ from sources.kube.api import ApiError, KubeApi
 from sources.kube.custom_resources import reports_path
 from sources.kube.listing import DAEMON_SETS, DEPLOYMENTS, JOBS, REPLICA_SETS, STATEFUL_SETS
 from sources.kube.report.slo_limits import decode_tolerances
+from sources.kube.report.waiting import decode_misses
 from sources.prometheus.responses import QueryError
 from sources.runtime import SystemClock
 from sources.signals.probing import Report, Targets, probe_prometheus
@@ -83,15 +85,20 @@ def needs_prometheus(workload: WorkloadGoal, policy: Policy) -> bool:
     return policy.reads_prometheus and (policy.signals.source != "kubelet" or bool(goal_of(workload).percentile))
 
 
-def read_tolerances(api: KubeApi, namespace: str, *, policy_hash: str, at: float) -> Tolerances:
-    """Return what the descheduler reports, without the services if that is old or was found under another policy."""
+def read_services(
+    api: KubeApi, namespace: str, *, policy_hash: str, at: float
+) -> tuple[Tolerances, Mapping[str, OpenMiss]]:
+    """Return what the descheduler has learned, and the misses that it reports.
+
+    Services and misses are left out if the report is old or was made under another policy.
+    """
     with suppress(ApiError):  # Bayplan need not be installed
         report = api.request("GET", reports_path(namespace, reporter.NAME)).body
         known = decode_tolerances(report)
         run = report.get("status", {}).get("lastRun", {})
         counts = run.get("policyHash") == policy_hash and at - known.at <= _RECENT
-        return known if counts else replace(known, services={})
-    return NO_TOLERANCES
+        return (known, decode_misses(run)) if counts else (replace(known, services={}), {})
+    return NO_TOLERANCES, {}
 
 
 def probe_objectives(

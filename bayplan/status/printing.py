@@ -201,8 +201,8 @@ def _service_lines(services: Sequence[_Json], waits: Mapping[str, _Json]) -> lis
     rows = []
     for service in services:
         request = service["request"] or {}
-        advice = f"request {request['cpu']} CPU" if request.get("cpu") else ""
-        advice += f" for {request['container']}" if advice and request["container"] else ""
+        # An HPA, a limit or a lack of room can make the request harmful, and only the whole advice says so.
+        advice = f"a {request['cpu']} CPU request may help (see -o wide)" if request.get("cpu") else ""
         steps = (_service_step(service, waits.get(service["name"])), advice)
         rows.append((*service_cells(service)[:2], service["worst"] or "", "; ".join(filter(None, steps))))
     if not layout.fits([row for row, service in zip(rows, services, strict=True) if service["worst"]]):

@@ -161,6 +161,7 @@ def test_every_command_and_the_page_name_the_same_request(monkeypatch):
         shop.wait(309)  # between two cycles, when the page has the last report too
         found = status("-ojson")
         text = status()
+        wide = status("-owide")
         explained = explain("workload", "shop/cart")
         frame = shop.frame()
         with monkeypatch.context() as unreported:
@@ -170,7 +171,8 @@ def test_every_command_and_the_page_name_the_same_request(monkeypatch):
     cart, checkout, _ = (row["request"] for row in found["objectives"]["services"])
     assert (cart["container"], cart["cpu"], cart["hpa"], checkout["hpa"]) == ("main", "700m", "cart-hpa", None)
     assert "HPA" not in checkout["message"]
-    assert text.count("request 700m CPU for main") == 3
+    assert text.count("a 700m CPU request may help (see -o wide)") == 3
+    assert cart["message"] in wide
     assert cart["message"] in explained
     assert (by_itself["cpu"], by_itself["hpa"]) == ("700m", "cart-hpa")
     assert [row["request"]["cpu"] for row in frame["objectives"]["services"]] == ["700m"] * 3
