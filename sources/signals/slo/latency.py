@@ -306,7 +306,9 @@ def _latency_reading(
             continue
         estimates, shared_bounds = cells[rows, :, VALUE], stored_bounds
         if histogram.unit_is_assumed:
-            estimates, shared_bounds = in_true_unit(estimates, stored_bounds, assumed=histogram.unit)
+            estimates, shared_bounds = in_true_unit(
+                estimates, stored_bounds, assumed=histogram.unit, native=histogram.native
+            )
             if (np.isnan(estimates[:, -1]) & np.isfinite(cells[rows, -1, VALUE])).any():
                 doubt = doubt or why_no_unit(histogram.family)
         cells[rows, :, VALUE], why = proven_values(estimates, shared_bounds, goal)

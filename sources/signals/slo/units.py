@@ -20,18 +20,21 @@ _LEAST_IN_MILLISECONDS: Final = 0.01  # of any bound
 _FIRST_DEFAULT_BOUND: Final = 5  # OpenTelemetry's default buckets are for milliseconds, whatever is recorded in them
 
 
-def in_true_unit(estimates: Floats, bounds: Bounds, *, assumed: float) -> tuple[Floats, Bounds]:
-    """Correct percentiles and bounds that were converted to seconds from the `assumed` unit.
+def in_true_unit(estimates: Floats, bounds: Bounds, *, assumed: float, native: bool) -> tuple[Floats, Bounds]:
+    """Correct percentiles and bounds that were converted to seconds from the `assumed` unit; NaN if it is unclear.
 
-    A percentile becomes NaN if the buckets fit neither unit, or if it contradicts them.
+    Classic bounds are fixed, so they tell the unit. A native histogram has only its filled buckets, which move with
+    the service's speed. So they can confirm the assumed unit, but never replace it.
     """
     unit = _unit_of([bound / assumed for bound in bounds if bound > 0], assumed=assumed)
-    if unit is None:
+    if unit is None or (native and unit != assumed):
         return np.full_like(estimates, np.nan), bounds
     stored = estimates / assumed
-    fits = (stored > _FIRST_DEFAULT_BOUND) == (unit == _MILLISECOND)
-    values = np.where(fits | (unit == assumed == _MILLISECOND), stored * unit, np.nan)
-    return values, tuple(round(bound / assumed * unit, 9) for bound in bounds)
+    if native and unit == _SECOND:
+        stored[stored > _FIRST_DEFAULT_BOUND] = np.nan  # this may be the slow tail of a service that counts in ms
+    if (assumed, unit) == (_SECOND, _MILLISECOND):
+        stored[stored <= _FIRST_DEFAULT_BOUND] = np.nan  # seconds would all land in the first bucket, and look fast
+    return stored * unit, tuple(round(bound / assumed * unit, 9) for bound in bounds)
 
 
 def _unit_of(bounds: list[float], *, assumed: float) -> float | None:

@@ -28,17 +28,43 @@ def test_the_bounds_tell_the_unit(store, metric, bounds, scale):
     assert reading.bounds["shop/web-0"][-1] == 10
 
 
-@pytest.mark.parametrize(("takes", "expected"), [(0.04, "met"), (0.4, "missed"), (40, "met"), (400, "missed")])
-def test_the_filled_buckets_of_a_native_histogram_tell_it_too(store, takes, expected):
-    store.native(NEW, scraped("web-0"), takes)
+@pytest.mark.parametrize("takes", [7, 28])
+def test_a_very_slow_service_keeps_the_unit_of_its_bounds(store, takes):
+    store.histogram(NEW, scraped("web-0"), takes, bounds=SECONDS)
+
+    assert verdicts(store.read(line="p99 <= 5s"), objective=5) == ["missed"]
+
+
+@pytest.mark.parametrize(
+    ("metric", "takes", "expected"), [(NEW, 0.04, "met"), (NEW, 0.4, "missed"), (OLD, 40, "met"), (OLD, 400, "missed")]
+)
+def test_the_filled_buckets_of_a_native_histogram_confirm_the_usual_unit(store, metric, takes, expected):
+    store.native(metric, scraped("web-0"), takes)
 
     assert verdicts(store.read()) == [expected]
 
 
 @pytest.mark.parametrize(
+    ("metric", "takes"),
+    [
+        pytest.param(NEW, [28], id="28 s or 28 ms"),
+        pytest.param(NEW, [0.5, 1, 40], id="a tail of 40 s or 40 ms"),
+        pytest.param(OLD, [0.004], id="4 ms or 4 us"),
+    ],
+)
+def test_filled_buckets_never_replace_the_usual_unit(store, metric, takes):
+    for route, duration in enumerate(takes):
+        store.native(metric, scraped("web-0") | {"http_route": f"/{route}"}, duration)
+
+    reading = store.read()
+
+    assert verdicts(reading) == [None]
+    assert "tell its unit: add" in reading.lack
+
+
+@pytest.mark.parametrize(
     ("metric", "bounds", "takes"),
     [
-        pytest.param(NEW, SECONDS, 40, id="ms in buckets for s"),
         pytest.param(NEW, MILLISECONDS, 0.4, id="s in buckets for ms"),
         pytest.param(NEW, (1, 2, 5, 10, 30), 3, id="either"),
         pytest.param(OLD, (0.1, 0.25, 0.5), 0.4, id="not as usual"),
