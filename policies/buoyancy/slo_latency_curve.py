@@ -5,7 +5,7 @@ line. docs/design/load.md explains the method.
 
 A service that is far within its objective at 25% use starts with a limit of 70%. A service that misses alike on busy
 and quiet nodes has no limit, and moves nothing. One that is about at its objective everywhere tolerates the busiest
-node that it was seen on. One that has only missed is taken to do well on a much quieter node, however slow it is.
+node that it was seen on.
 """
 
 import math
@@ -30,8 +30,6 @@ _WIDE: Final = 0.15  # of use; samples this far apart show a slope
 _FLAT: Final = 0.25  # a slope; from 30 to 70% of use, latency grows by a quarter
 _FULL: Final = 0.97
 _QUIETEST: Final = 0.2  # no limit is extrapolated to below it
-_MUCH_QUIETER: Final = 0.25  # of a node; from 65% on, that halves the latency at the usual slope
-_IDLE: Final = 0.1  # no node is much quieter than this
 # These multiples of the objective bound what one sample can say.
 _FASTEST: Final = 0.25
 _SLOWEST: Final = 20.0
@@ -75,35 +73,23 @@ def with_samples(curve: Iterable[CurvePoint], samples: Iterable[CurvePoint]) -> 
 
 
 def tolerated_use(curve: Iterable[CurvePoint]) -> float | None:
-    """Return the use at which the service begins to miss; None if it is unknown, or no node would be quiet enough."""
+    """Return the use at which the service begins to miss; None if the samples give no plausible one."""
     if not (points := _rising(curve)):
         return None
     first = points[0]
     last = points[-1]
-    if last.log_ratio <= 0:
-        limit = _crossing(last, _slope_beyond(points))
-        return limit if limit >= _QUIETEST else None
     is_wide = last.use - first.use >= _WIDE
-    is_flat = is_wide and _slope(first, last) < _FLAT
-    if first.log_ratio <= 0:
-        if is_flat:
-            # The service is about at its objective on any node, so noise alone would choose the crossing.
-            return round(min(last.use, _FULL), 3)
+    if last.log_ratio <= 0:
+        guess = _crossing(last, _slope_beyond(points))
+    elif first.log_ratio > 0:
+        guess = _crossing(first, min(_STEEPEST, _slope(first, last)) if is_wide else _USUAL_SLOPE)
+    elif is_wide and _slope(first, last) < _FLAT:
+        # The service is about at its objective on any node, so noise alone would choose the crossing.
+        return round(min(last.use, _FULL), 3)
+    else:
         well, missing = next(pair for pair in pairwise(points) if pair[1].log_ratio > 0)
         return max(_QUIETEST, _crossing(well, _slope(well, missing)))
-
-    # The service has only missed. The further a line reaches beyond the samples, the less it says.
-    guess = _crossing(first, min(_STEEPEST, _slope(first, last)) if is_wide else _USUAL_SLOPE)
-    lowest = None if is_flat else much_quieter_than(first.use)
-    if lowest is not None and lowest > guess:
-        return lowest
-    return guess if guess >= _QUIETEST else lowest
-
-
-def much_quieter_than(use: float) -> float | None:
-    """Return the use up to which a node is worth a trial for a pod that misses at this one; None if none can be."""
-    quieter = round(min(use, _FULL) - _MUCH_QUIETER, 3)
-    return quieter if quieter >= _IDLE else None
+    return guess if guess >= _QUIETEST else None
 
 
 def observed_limit(service: Service | None) -> float:

@@ -96,6 +96,12 @@ def limit_of(candidate: Candidate, forecast: ClusterForecast) -> float:
     return forecast.context.own_limit(candidate.pod)
 
 
+def _limit_on_trial(candidate: Candidate) -> float:
+    """Return the limit of the pod for which a neighbour moves as a trial; infinity for any other move."""
+    limit = candidate.tolerated_use
+    return limit if candidate.is_trial and candidate.sufferers and limit is not None else math.inf
+
+
 def expected_cpu_use(forecast: ClusterForecast) -> Floats:
     """Return each node's CPU use without pressure, after the moves that are chosen or in flight; NaN if unknown."""
 
@@ -125,9 +131,14 @@ class MissCosts:
         row = self.forecast.occupancy.rows.row[candidates[0].node]
         here = np.flatnonzero(residents.rows == row)
         stays = residents.uids[here] != np.array([candidate.pod.uid for candidate in candidates], object)[:, None]
-        after = self._cost((self._load[row] - uses / self.nodes.capacity[row])[:, None, :], residents.limits[here])
-        own = self._cost(self._load[row], np.array([*map(self._limit_at_source, candidates)]))
-        return np.asarray(own + ((self._cost(self._load[row], residents.limits[here]) - after) * stays).sum(axis=1))
+        before = self._load[row]
+        after = before - uses / self.nodes.capacity[row]
+        own = self._cost(before, np.array([*map(self._limit_at_source, candidates)]))
+        others = self._cost(before, residents.limits[here]) - self._cost(after[:, None, :], residents.limits[here])
+        # The pod for which a neighbour makes a trial may have no limit yet, or a poor guess.
+        tried = np.array([_limit_on_trial(candidate) for candidate in candidates])
+        on_trial = self._cost(before, tried) - self._cost(after, tried)
+        return np.asarray(own + np.maximum((others * stays).sum(axis=1), on_trial))
 
     def _limit_at_source(self, candidate: Candidate) -> float:
         """Return a pod's limit where it runs. One that misses there for another reason than load is over any."""

@@ -19,6 +19,10 @@ _LEAST_RISE: Final = math.log(1.5)  # replicas can differ by less for good, for 
 _LIKELY: Final = 0.6  # of the rise that rules out noise
 _LEAST_DISTANCE: Final = 0.08  # of a node, between the quiet samples and the busy ones
 _NEAR_OBJECTIVE: Final = math.log(0.9)
+_MUCH_QUIETER: Final = 0.25  # of a node; from 65% on, that halves a typical server's latency
+_IDLE: Final = 0.1  # of a node; none is much quieter
+_FAR_APART: Final = 0.15  # of a node
+_ALIKE: Final = math.log(1.25)
 
 
 def is_load_shown(curve: Sequence[CurvePoint], *, up_to: float = math.inf) -> bool:
@@ -32,6 +36,23 @@ def is_load_shown(curve: Sequence[CurvePoint], *, up_to: float = math.inf) -> bo
 def is_load_likely(curve: Sequence[CurvePoint], *, up_to: float = math.inf) -> bool:
     """Return whether the samples point that way, although noise may still be the cause."""
     return _evidence(curve, up_to) >= _LIKELY
+
+
+def much_quieter_than(use: float) -> float | None:
+    """Return the use up to which a node is worth a trial for a pod that misses at this one; None if none can be."""
+    quieter = round(min(use, 1.0) - _MUCH_QUIETER, 3)
+    return quieter if quieter >= _IDLE else None
+
+
+def is_no_node_quiet_enough(curve: Sequence[CurvePoint]) -> bool:
+    """Return whether a service has only missed: on a nearly idle node too, or alike on busy and quiet ones."""
+    points = [point for point in curve if point.weight >= LEAST_WEIGHT]
+    if not points or any(point.log_ratio <= 0 for point in points):
+        return False
+    quietest = points[0]
+    busiest = points[-1]
+    is_alike = busiest.use - quietest.use >= _FAR_APART and busiest.log_ratio - quietest.log_ratio < _ALIKE
+    return is_alike or much_quieter_than(quietest.use) is None
 
 
 def _evidence(curve: Sequence[CurvePoint], up_to: float) -> float:

@@ -5,7 +5,7 @@ from enum import StrEnum
 from typing import Final
 
 from policies.values.formatting import format_count, format_share
-from policies.values.load_evidence import is_load_shown
+from policies.values.load_evidence import is_load_shown, is_no_node_quiet_enough
 from policies.values.tolerances import CurvePoint, Service
 
 _HIGH_USE: Final = 0.995  # rounds to 100%
@@ -55,7 +55,8 @@ def describe_service(service: Service) -> str:
 
 def _limit(service: Service) -> str:
     if service.tolerates is None:
-        return "no node is quiet enough" if service.missing and service.curve else "no limit is known yet"
+        is_hopeless = service.missing and is_no_node_quiet_enough(service.curve)
+        return "no node is quiet enough" if is_hopeless else "no limit is known yet"
     if service.tolerates >= _HIGH_USE:
         return "a busy node is not known to slow it"
     below = f"on nodes below {format_share(service.tolerates)} CPU"

@@ -26,7 +26,7 @@ class Service:
 
     `objective` reads like `p99 <= 250ms`, and `worst`, its slowest replica, like `p99 410 ms against 250`. Of the
     `measured` replicas, `missing` miss the objective, and `crowded` do so because of their node's load. `tolerates` is
-    None if nothing is known yet, or if no node would be quiet enough. `problem` says why the objective is disabled.
+    None while the samples give no plausible limit. `problem` says why the objective is disabled.
     `odd_since` says since when it has been slow on one node only, for another reason than load.
     """
 

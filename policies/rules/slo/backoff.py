@@ -73,10 +73,10 @@ def _check_trial(candidate: Candidate, moves: Sequence[EvictionRecord], *, now: 
     last = next((move for move in moves if move.is_trial or move.is_second_try), None)
     if last is None or _has_helped(last, candidate):
         return None
-    tried = "was moved away as a trial" if last.sufferers else "has tried another node"
+    tried = "a neighbour was moved away as a trial" if last.sufferers else f"{last.pod} has tried another node"
     return Refusal(
         MOVED_IN_VAIN,
-        f"{last.pod} {tried} already, and that did not show that the node is the cause; "
+        f"{tried} already, and that did not show that the node is the cause; "
         f"the next trial is in {format_duration(last.at + _DAY - now)}",
         until=last.at + _DAY,
     )

@@ -15,7 +15,7 @@ from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import NOT_WORTH_MOVING, OverloadGain
 from policies.eviction.rails.history import IN_FLIGHT
 from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration
-from policies.eviction.verdict.intents import NO_DESTINATION
+from policies.eviction.verdict.intents import NO_SUITABLE_NODE
 from policies.eviction.verdict.judging import judge
 from policies.rules.slo.backoff import check_attempts
 from policies.values.evictions import Candidate, Refusal, Victim
@@ -85,7 +85,7 @@ class CureGain(OverloadGain):
 
 
 def _may_move(own: Candidate, *, like: Candidate, forecast: ClusterForecast) -> bool:
-    """Return whether a pod can move now or before long. It is judged under the rule of the candidate `like`."""
+    """Return whether a pod can move now, or must only wait. It is judged under the rule of the candidate `like`."""
 
     def decide() -> bool:
         candidate = replace(own, rule=like.rule, needs_extender=like.needs_extender)
@@ -93,7 +93,7 @@ def _may_move(own: Candidate, *, like: Candidate, forecast: ClusterForecast) -> 
         if isinstance(verdict, Victim):
             return True
         if (rail := RAIL_NAMED.get(verdict.rail)) is None:
-            return verdict.rail != NO_DESTINATION
+            return verdict.rail not in NO_SUITABLE_NODE
         return rail.duration_for(candidate, forecast.context) <= RefusalDuration.BRIEF
 
     return forecast.memo((_may_move, own.pod.uid, forecast.context.hypothetical), decide)

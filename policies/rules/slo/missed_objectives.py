@@ -12,7 +12,6 @@ from hashlib import blake2s
 from typing import Final, NamedTuple
 
 from policies.buoyancy.expected_overload import risk_model
-from policies.buoyancy.slo_latency_curve import much_quieter_than
 from policies.model.rules.objectives import ObjectivesRule
 from policies.rules.analysis import SignalAnalysis, build_candidate, check_memory_known, lasting_misses
 from policies.rules.base import Rule, RuleInput
@@ -41,7 +40,7 @@ from policies.rules.slo.trials import (
 )
 from policies.scope import service_of, workload_of
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal
-from policies.values.load_evidence import is_load_shown
+from policies.values.load_evidence import is_load_shown, is_no_node_quiet_enough, much_quieter_than
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.tolerances import MARGIN, SHARED_UP_TO, Service
@@ -169,7 +168,7 @@ def _is_shown_cause(replica: Replica, service: Service) -> bool:
 
 
 def _why_no_trial(replica: Replica, service: Service) -> str:
-    if service.tolerates is None and service.curve:
+    if is_no_node_quiet_enough(service.curve):
         return "no node would be quiet enough"
     if service.tolerates is not None and replica.use <= service.tolerates and not service.curve:
         return f"this service usually does well on nodes below {service.tolerates:.0%}"
@@ -219,8 +218,7 @@ def _proposal(seen: SignalAnalysis, misses: Sequence[_Miss], gain: CureGain) -> 
 def _blames_neighbours(seen: SignalAnalysis, miss: _Miss) -> bool:
     """Return whether a pod's neighbours may be moved for its miss."""
     replica = miss.replica
-    is_over_limit = replica.is_over(seen.tolerances.own_limit(service_of(replica.pod, seen.tolerances)))
-    if replica.use <= SHARED_UP_TO or not is_over_limit:
+    if replica.use <= SHARED_UP_TO:
         return False
     is_measured = str(replica.pod) in seen.pod_scores.get(CPU, {})
     is_trial = miss.cause is _Cause.MAYBE_LOAD and is_measured and may_blame_neighbours(seen, replica)

@@ -6,8 +6,8 @@ node, once a day, and its replacement usually gives the missing samples. There i
 * The service has been well at that load, or has missed alike on much quieter nodes.
 * The miss is below 20%, and has not lasted ten minutes.
 
-If the pod cannot move, its neighbours make the trial. That harms others, so the pod must be seen to wait for a CPU.
-Where that wait is not measured, its node must be above 80% CPU.
+If the pod cannot move, or no node would help it, its neighbours make the trial. That harms others, so the pod must be
+seen to wait for a CPU. Where that wait is not measured, its node must be above 80% CPU.
 
 A move that made a pod slower gets one more try within the hour. A dependency that gets slower at that time looks the
 same, as does a warm-up that stays flat for over ten minutes.
@@ -21,14 +21,14 @@ import math
 from collections.abc import Sequence
 from typing import Final
 
-from policies.buoyancy.slo_latency_curve import log_ratio, much_quieter_than
+from policies.buoyancy.slo_latency_curve import log_ratio
 from policies.eviction.benefit import OBSERVE_FOR
 from policies.rules.analysis import SignalAnalysis
 from policies.rules.slo.cpu_wait import cpu_wait, waits_for_cpu
 from policies.rules.slo.replicas import Replica, misses_only_at_new_load, unexplained_misses, without_cold_misses
 from policies.values.evictions import Action, EvictionRecord
-from policies.values.load_evidence import is_load_likely
-from policies.values.tolerances import SHARED_UP_TO, Service
+from policies.values.load_evidence import is_load_likely, is_no_node_quiet_enough, much_quieter_than
+from policies.values.tolerances import LEAST_WEIGHT, SHARED_UP_TO, Service
 
 _SMALL_MISS: Final = math.log(1.2)
 _WORSE: Final = math.log(1.1)
@@ -41,14 +41,18 @@ def trial_limit(replica: Replica, siblings: Sequence[Replica], service: Service,
     The miss `is_usual` if the service's curve expects it at this load.
     """
     limit = service.tolerates
-    if limit is None and any(point.log_ratio > 0 for point in service.curve):
+    curve = service.curve
+    if limit is None and is_no_node_quiet_enough(curve):
         return None
-    is_plausible = replica.use > SHARED_UP_TO or is_load_likely(service.curve, up_to=replica.use)
+    # The slower a pod is, the lower is its guessed limit. A much quieter node is worth a trial all the same.
+    missed = (point.use for point in curve if point.log_ratio > 0 and point.weight >= LEAST_WEIGHT)
+    quieter = much_quieter_than(min([replica.use, *missed]))
+    is_plausible = replica.use > SHARED_UP_TO or is_load_likely(curve, up_to=replica.use)
     if is_usual and is_plausible and limit is not None and replica.use > limit:
-        return limit
-    if limit is not None and not service.curve:
+        return max(limit, quieter or 0.0)
+    if limit is not None and not curve:
         return None  # the report had no room for the samples, so the limit is taken as it is
-    return much_quieter_than(replica.use) if misses_only_at_new_load(siblings, service.curve) else None
+    return quieter if misses_only_at_new_load(siblings, curve) else None
 
 
 def why_trial_waits(replica: Replica) -> str | None:

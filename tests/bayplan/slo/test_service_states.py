@@ -98,7 +98,8 @@ def test_json_has_the_curve_unless_the_policy_ignores_it(tmp_path):
 @pytest.mark.parametrize(
     ("changes", "words"),
     [
-        ({"tolerates": None, "curve": WEB.curve[2:]}, "no node is quiet enough"),
+        ({"tolerates": None, "curve": WEB.curve[2:]}, "no limit is known yet"),
+        ({"tolerates": None, "curve": (WEB.curve[2]._replace(use=0.4), WEB.curve[2])}, "no node is quiet enough"),
         ({"tolerates": 1.0}, "a busy node is not known to slow it"),
         ({"tolerates": None, "curve": ()}, "no limit is known yet"),
         ({"curve": WEB.curve[2:]}, "is taken to do well on nodes below 70% CPU"),

@@ -37,7 +37,7 @@ def test_a_small_difference_between_replicas_moves_no_neighbour():
 @pytest.mark.parametrize(
     ("seen", "why"),
     [
-        (look([0.33], web=[-0.01]), "no node can be much quieter"),
+        (look([0.33], web=[-0.01]), "no node would be quiet enough"),
         (look([0.48, 0.45], web=[-0.3, 0.05]), "this service has met its objective at that load"),
         (look([0.7], web=[lately(-0.1)]), "the miss is small and has not lasted ten minutes"),
         (look([0.7, 0.3], web=[-0.3, -0.3]), "no node would be quiet enough"),
@@ -67,6 +67,12 @@ def test_what_is_extrapolated_from_quieter_nodes_forbids_no_trial(well_at, slow_
     (candidate,) = proposal.candidates
     assert (candidate.pod.name, candidate.is_trial) == ("web-0", True)
     assert candidate.tolerated_use == pytest.approx(slow_at - 0.25)
+
+
+def test_a_pod_that_is_faster_after_its_trial_but_still_slow_may_try_a_node_that_is_quieter_yet():
+    (proposal,) = proposed(look([0.85], web=[-11.0]), look([0.55], web=[-4.0]))
+
+    assert proposal.candidates[0].tolerated_use == pytest.approx(0.30)
 
 
 def test_no_trial_follows_if_a_sibling_misses_where_the_service_was_well():
