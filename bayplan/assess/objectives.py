@@ -11,6 +11,7 @@ from bayplan.slo.probes import ObjectiveProbes, probe_objectives
 from policies.explain.higher_request import HigherRequest, advise_requests
 from policies.model.policy import Policy, with_prometheus, with_rate_windows
 from policies.rules.analysis import analyse_signals, lasting_misses, with_pod_use
+from policies.rules.slo.cpu_wait import limited_misses
 from policies.slo.latency_objectives import Goals
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU
@@ -88,7 +89,7 @@ def _read_advice(probes: ObjectiveProbes, cluster: Cluster, source: QuerySource)
         seen = replace(
             with_pod_use(seen, {CPU: reader.pods(CPU, cluster.now)}),
             past_cpu=reader.traces(CPU, cluster.now, span=policy.debounce),
-            pod_pressure=reader.pod_pressure(cluster.now, span=policy.debounce),
+            pod_pressure=reader.pod_pressure(cluster.now, span=policy.debounce, limited=limited_misses(seen)),
         )
     return advise_requests(seen, cluster)
 

@@ -35,6 +35,7 @@ from policies.rules.analysis import troubled_source_nodes
 from policies.rules.load.throttling import pods_to_check_for_pressure
 from policies.rules.registry import rules_for
 from policies.rules.repair import violations
+from policies.rules.slo.cpu_wait import limited_misses
 from policies.scope import next_scheduler, nodes_with_series
 from policies.slo.latency_objectives import find_goals
 from policies.values.cluster import RECORDS, Cluster, Node
@@ -413,7 +414,8 @@ class LiveInputs:
             context = context.with_recent_cpu(_recent_cpu_of_workers(cpu or Traces(), context))
             case = replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
             if case.analysis and pods_to_check_for_pressure(case.analysis):
-                case = replace(case, pod_pressure=reader.pod_pressure(cluster.now, span=policy.debounce))
+                pressure = reader.pod_pressure(cluster.now, span=policy.debounce, limited=limited_misses(case.analysis))
+                case = replace(case, pod_pressure=pressure)
             return _with_newest_samples(case, reader)
         finally:
             reader.close()

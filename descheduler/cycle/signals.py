@@ -53,6 +53,7 @@ from policies.rules.analysis import (
 from policies.rules.load.arriving_load import find_arrivals, overloading_surges
 from policies.rules.load.throttling import pods_to_check_for_pressure
 from policies.rules.registry import RULES, Rule
+from policies.rules.slo.cpu_wait import limited_misses
 from policies.slo.evaluation import LiveBoundPods
 from policies.slo.latency_objectives import Goals, find_goals
 from policies.values.cluster import Cluster, Node
@@ -454,8 +455,9 @@ class CycleSignals:
         reader = self._open_reader(loaded, traced_pods(pods, state))
         if not isinstance(reader, PodPressureReader):
             return state
+        limited = limited_misses(state.analysis)
         with self._timed("signals"):
-            pressure = reader.pod_pressure(state.cluster.now, span=state.policy.debounce)
+            pressure = reader.pod_pressure(state.cluster.now, span=state.policy.debounce, limited=limited)
         return replace(state, analysis=replace(state.analysis, pod_pressure=pressure))
 
     def _top_users(self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy) -> Iterator[dict[str, Any]]:

@@ -158,11 +158,13 @@ class SignalHistory:
 class Traces:
     """The usage history of one resource by pod (`namespace/name`), deleted pods included.
 
-    `nodes` holds the nodes that each pod's series were reported from.
+    `nodes` holds the nodes that each pod's series were reported from. Beside CPU pressure, `throttled` is the most
+    of a pod's newest value that its CPU limit can have caused, where that was counted.
     """
 
     times: Floats = field(default_factory=lambda: np.empty(0))
     use: Grid = field(default_factory=Grid.empty)
+    throttled: Mapping[str, float] = field(default_factory=dict)
     nodes: Mapping[str, frozenset[str]] = field(default_factory=dict)
 
 

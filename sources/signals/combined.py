@@ -93,9 +93,11 @@ class CombinedReader:
             return self._load.newest(resource, at, nodes=nodes, span=span)
         return SignalHistory(times=np.array([at]), step=self._policy.signals.step)
 
-    def pod_pressure(self, at: float, *, span: float) -> Traces:
+    def pod_pressure(self, at: float, *, span: float, limited: Collection[str] = ()) -> Traces:
         """Return pods' past CPU pressure, if the source of load has it."""
-        return self._load.pod_pressure(at, span=span) if isinstance(self._load, PodPressureReader) else Traces()
+        if not isinstance(self._load, PodPressureReader):
+            return Traces()
+        return self._load.pod_pressure(at, span=span, limited=limited)
 
     def pods(self, resource: str, at: float) -> Grid:
         """Return pods' usage of one resource."""

@@ -190,8 +190,8 @@ class KubeletReader:
         """Return pods' past usage of one resource and the nodes that they ran on, also for pods that have left."""
         return self._traces(_COLUMNS[resource], self._times(at, span), self._inventory())
 
-    def pod_pressure(self, at: float, *, span: float) -> Traces:
-        """Return pods' past CPU pressure."""
+    def pod_pressure(self, at: float, *, span: float, limited: Collection[str] = ()) -> Traces:  # noqa: ARG002
+        """Return pods' past CPU pressure. A summary does not count throttled time."""
         return self._traces(CPU_PRESSURE, self._times(at, span), self._inventory())
 
     def _traces(self, figure: int, times: Floats, inventory: Inventory) -> Traces:

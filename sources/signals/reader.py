@@ -86,8 +86,8 @@ class PresentLoadReader(Protocol):
 class PodPressureReader(Protocol):
     """A reader that may know how long each pod waits for a CPU."""
 
-    def pod_pressure(self, at: float, *, span: float) -> Traces:
-        """Return the past CPU pressure of the inventory's pods; nothing if it cannot be read."""
+    def pod_pressure(self, at: float, *, span: float, limited: Collection[str] = ()) -> Traces:
+        """Return the past CPU pressure of the inventory's pods, and the throttling of the `limited`, where known."""
         ...
 
 

@@ -6,12 +6,19 @@ The kernel reports that wait as the pod's own pressure, and kubelets export it f
 import math
 from typing import Final
 
+import numpy as np
+
 from policies.model.objectives import MOST_PRESSURE
-from policies.rules.analysis import SignalAnalysis
+from policies.rules.analysis import SignalAnalysis, lasting_misses
 from policies.rules.load.throttling import most_throttled_share, newest_cores, newest_pressure
-from policies.values.pods import Pod
+from policies.values.pods import Pod, lowest_cpu_limit
 
 _LEAST_PRESSURE: Final = 0.05  # share of time; real servers had 3% on an idle node
+
+
+def limited_misses(seen: SignalAnalysis) -> set[str]:
+    """Return the pods whose throttling is worth a query: they miss an objective and have a CPU limit."""
+    return {str(pod) for pod in lasting_misses(seen) if lowest_cpu_limit(pod)}
 
 
 def cpu_wait(seen: SignalAnalysis, pod: Pod) -> float | None:
@@ -22,7 +29,8 @@ def cpu_wait(seen: SignalAnalysis, pod: Pod) -> float | None:
     pressure = newest_pressure(seen, pod)
     if pressure is None or not _is_long(seen, pod, pressure):
         return pressure
-    beyond_limit = pressure - most_throttled_share(seen, pod)
+    counted = seen.pod_pressure.throttled.get(str(pod), math.nan)
+    beyond_limit = pressure - float(np.fmin(counted, most_throttled_share(seen, pod)))
     return beyond_limit if _is_long(seen, pod, beyond_limit) else None
 
 

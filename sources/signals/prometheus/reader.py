@@ -46,6 +46,7 @@ from sources.signals.queries import (
 )
 from sources.signals.reader import NO_SERIES, HistoryScope, Inventory, InventoryProvider, QueryErrorLog
 from sources.signals.slo.latency import LatencyReader
+from sources.signals.slo.latency_queries import throttled_share
 from sources.signals.slo.latency_readings import GoalReader, Reading, in_force, unreadable, with_readings
 from sources.signals.stores import SignalStore, origin_key
 
@@ -58,6 +59,7 @@ _IO_QUERIES: Final = (f"{IO}.node", f"{IO}.age")
 _SUMMED: Final = ("node", "pressure", "pod")
 _TRACES: Final = ".traces.pod"
 _POD_PRESSURE: Final = "cpu.pressure.pod"
+_THROTTLED: Final = "cpu.throttled.pod"
 _OF_PODS: Final = ("pod", "pod_age", "workload")
 
 
@@ -283,7 +285,7 @@ class PrometheusReader:
         query = self._policy.signals.queries(resource).get("pod")
         return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
 
-    def pod_pressure(self, at: float, *, span: float) -> Traces:
+    def pod_pressure(self, at: float, *, span: float, limited: Collection[str] = ()) -> Traces:
         """Return pods' past CPU pressure, which kubelets export from Kubernetes 1.34 on."""
         if (query := queries.pod_pressure_query(self._policy)) is None:
             return Traces()
@@ -291,7 +293,14 @@ class PrometheusReader:
         times = self._times(at, span)
         found = self._round({name: query}, times, self._for_traced_pods(self._over(times)))
         self._minor_errors.tell(name, None if name in found.tables else found.errors.get(name))
-        return Traces(times=times, use=grid_of(found.tables[name], None)) if name in found.tables else Traces()
+        if name not in found.tables:
+            return Traces()
+        throttled = self._throttled(limited, times.item(-1)) if limited else {}
+        return Traces(times=times, use=grid_of(found.tables[name], None), throttled=throttled)
+
+    def _throttled(self, pods: Collection[str], at: float) -> dict[str, float]:
+        grid = self._grid(self._instant({_THROTTLED: throttled_share(self._policy, pods)}, at), _THROTTLED)
+        return {pod: grid.values.item(row, -1) for pod, row in grid.row.items()}
 
     def _sample(self, selector: str) -> Sequence[str]:
         return on_sampled_nodes(selector, self._policy, self._inventory().nodes)

@@ -24,14 +24,13 @@ from sources.signals.queries import QueryRunner, SampleSource
 from sources.signals.slo.buckets import EXACT, Bounds, is_well_within, proven_values
 from sources.signals.slo.histogram_names import why_no_unit
 from sources.signals.slo.histogram_search import HistogramFinder
-from sources.signals.slo.latency_queries import RANGE_LABEL, PodMetric, cgroup_counters, least_requests
+from sources.signals.slo.latency_queries import CFS_PERIOD, RANGE_LABEL, PodMetric, cgroup_counters, least_requests
 from sources.signals.slo.latency_readings import AGE, RANGE, VALUE, Reading, goal_of, pressure_reading, rows_of
 from sources.signals.slo.refining import refined, unproven
 from sources.signals.slo.series_owners import Doubt, check_owners
 from sources.signals.slo.shared_queries import Answer, SharedQuery, SharedQueryRunner
 from sources.signals.slo.units import in_true_unit
 
-_CFS_PERIOD: Final = 0.1  # seconds
 _STALE: Final = "its histogram has no fresh samples"
 _LEFT_OUT: Final = (
     "probes and streams, such as /health and /stream, are left out: to count them, add the histogram to "
@@ -208,7 +207,7 @@ class LatencyReader:
         found = {}
         for name, rows in _blocks(goals):
             usage = cores[rows, :, VALUE]
-            throttled = periods[rows, :, VALUE] * _CFS_PERIOD
+            throttled = periods[rows, :, VALUE] * CFS_PERIOD
             reading = pressure_reading(goals[name], cells[rows], cores=usage, throttled=throttled)
             if np.isnan(sampled_at[rows]).all():
                 reading = replace(reading, lack=_KUBELETS_NOT_SCRAPED if np.isnan(usage).all() else _PRESSURE_DROPPED)

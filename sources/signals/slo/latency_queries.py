@@ -8,7 +8,7 @@ falsify that team's latency.
 """
 
 import json
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import product
 from typing import Final, NamedTuple
@@ -16,6 +16,7 @@ from typing import Final, NamedTuple
 from policies.model.objectives import RANGES, unit_in
 from policies.model.policy import Policy
 from policies.slo.latency_objectives import Goals
+from policies.values.resources import CPU
 from sources.prometheus.responses import label_name
 from sources.signals.queries import CLUSTER_LABELS
 from sources.signals.slo.known_histograms import (
@@ -28,6 +29,7 @@ from sources.signals.slo.known_histograms import (
 from sources.signals.slo.real_requests import as_matchers, unless_matched
 
 RANGE_LABEL: Final = "range"
+CFS_PERIOD: Final = 0.1  # seconds
 JOINED: Final = "+target_info"  # ends the name of such a histogram
 RESOURCE_LABELS: Final = ("k8s_namespace_name", "k8s_pod_name")
 DOTTED_RESOURCE_LABELS: Final = ("k8s.namespace.name", "k8s.pod.name")
@@ -325,6 +327,22 @@ def cgroup_counters(policy: Policy) -> list[PodMetric]:
     labels = (signals.namespace_label[0], signals.pod_label[0])
     selector = signals.prometheus.selector or ""
     return [PodMetric(name=name, metric=metric, labels=labels, selector=selector) for name, metric in metrics.items()]
+
+
+def throttled_share(policy: Policy, pods: Collection[str]) -> str:
+    """Return the query for the longest share of time for which their CPU limits can have stopped some pods.
+
+    A pod's own cgroup and its containers' count their throttled periods separately, so they are added up.
+    """
+    _, counter, _ = cgroup_counters(policy)
+    namespaces, names = zip(*(pod.split("/") for pod in pods), strict=True)
+    named = pod_matchers(counter.labels, PodPatterns(json.dumps(any_of(namespaces)), json.dumps(any_of(names))))
+    by = ", ".join(map(label_name, counter.labels))
+    rates = f"rate({series_selector(counter.metric, named, '$selector')}[$rateWindow])"
+    query = f"{CFS_PERIOD} * sum by ({by}) (max by ({by}, container) ({rates}))"
+    return titled(
+        f"{counter.name} share", policy.signals.asked(query, window=policy.signals.resources[CPU].rate_window)
+    )
 
 
 def titled(title: str, query: str) -> str:

@@ -16,7 +16,7 @@ from tests.policies.rules.worlds import Given, steady
 MEMORY = 2**26
 
 
-def advice(*, uses=0.3, waits=0.3, slack=-1.0, hog=1000, nodes=None, **changes):
+def advice(*, uses=0.3, waits=0.3, throttled=None, slack=-1.0, hog=1000, nodes=None, **changes):
     """Return the advice for a pod beside a hog, on a node of 4 cores at 80%."""
     pods = [make_pod(owner=Owner("StatefulSet", "web", "web"), **changes), make_pod("hog", cpu=hog, owner=None)]
     seen = Given(
@@ -28,7 +28,8 @@ def advice(*, uses=0.3, waits=0.3, slack=-1.0, hog=1000, nodes=None, **changes):
         nodes=[make_node(), *(nodes or ())],
     ).world()
     if waits is not None:
-        pressure = Traces(times=make_times(40), use=make_grid({"default/web-0": steady(waits)}))
+        counted = {} if throttled is None else {"default/web-0": throttled}
+        pressure = Traces(times=make_times(40), use=make_grid({"default/web-0": steady(waits)}), throttled=counted)
         seen = replace(seen, pod_pressure=pressure)
     return advise_requests(seen, seen.cluster).get("default/web")
 
@@ -44,6 +45,10 @@ def test_the_advice_names_what_was_measured_and_promises_nothing():
         "A pod waits for a CPU 30% of the time, uses 300m and requests 100m. "
         "A higher request may help: set `cpu: 700m` for its container."
     )
+
+
+def test_counted_throttling_shows_the_wait_of_a_pod_with_a_limit():
+    assert "waits for a CPU 25% of the time" in advice(limits=make_resources(cpu=500), throttled=0.05).message
 
 
 @pytest.mark.parametrize(("uses", "cpu"), [(0.012, "30m"), (0.1, "250m"), (0.45, "1"), (0.6, "1400m"), (1.0, "2500m")])
@@ -62,6 +67,7 @@ def test_the_value_is_round_and_ends_the_advice_even_if_usage_rises_a_little(use
         pytest.param({"cpu": 600}, id="it requests twice its usage"),
         pytest.param({"waits": 1.0, "limits": make_resources(cpu=320)}, id="it is at its own limit"),
         pytest.param({"limits": make_resources(cpu=500)}, id="its limit may explain its wait"),
+        pytest.param({"limits": make_resources(cpu=500), "throttled": 0.25}, id="its throttling explains its wait"),
         pytest.param({"uses": 1.7, "cpu": 1500}, id="it outweighs its neighbours already"),
     ],
 )

@@ -22,6 +22,8 @@ from policies.model.objectives import parse_goal
 from policies.slo.latency_objectives import WorkloadGoal
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused
+from sources.signals.prometheus.reader import PrometheusReader
+from sources.signals.reader import Inventory
 from sources.signals.slo.latency import LatencyReader
 from sources.signals.slo.latency_queries import title_of
 from sources.signals.slo.latency_readings import VALUE
@@ -119,6 +121,12 @@ class Store:
         """Start a new reader, whose policy has these histograms."""
         policy = self._policy(objectives={"histograms": histograms})
         self._reader = LatencyReader(policy, self.source, SequentialQueries())
+
+    def pod_pressure(self, *, limited):
+        """Return the pods' CPU pressure, as the preset reads it."""
+        policy = self._policy(preset="recommended-v2")
+        reader = PrometheusReader(policy, self.source, Inventory, asker=SequentialQueries())
+        return reader.pod_pressure(NOW, span=0.0, limited=limited)
 
     def series(self, metric, labels, *, per_second=0.0, **span):
         """Write a counter."""
