@@ -12,7 +12,7 @@ from policies.scope import PodScope, owners
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.plans import RULE
-from policies.values.pods import Pod
+from policies.values.pods import Pod, belongs_to_node
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 
 _FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
@@ -20,7 +20,7 @@ _FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
 
 def goes_with_node(pod: Pod) -> bool:
     """Return whether a pod needs no other node when its own is removed: it is a DaemonSet's, static, or has ended."""
-    return pod.static or pod.ended or traits_of(pod.owner).per_node
+    return pod.ended or belongs_to_node(pod)
 
 
 class ImmovablePods:

@@ -35,7 +35,7 @@ from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, PDBS, PODS,
 from policies.values.drains import Drainer
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
-from policies.values.pods import Pod, is_stateful
+from policies.values.pods import Pod, belongs_to_node, is_stateful
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 
 
@@ -138,7 +138,7 @@ class DrainPreviewer:
         return self._predict_surge(found)
 
     def _predict_plain(self, pod: Pod) -> Effect:
-        if pod.static or traits_of(pod.owner).per_node:
+        if belongs_to_node(pod):
             return Effect(Outcome.STAYS, "it is a static pod" if pod.static else "it belongs to a DaemonSet")
         if pod.terminating or pod.ended:
             return Effect(Outcome.NO_GAP, "it is ending already")

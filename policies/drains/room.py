@@ -12,9 +12,8 @@ from policies.drains.notices import is_draining
 from policies.feasibility.node_filters import matches_node_affinity, tolerated
 from policies.feasibility.occupancy import Mask
 from policies.values.cluster import Node
-from policies.values.pods import Pod
+from policies.values.pods import Pod, belongs_to_node
 from policies.values.resources import CPU, MEMORY
-from policies.values.workload_kinds import traits_of
 
 SHORT_OF_ROOM: Final = "the other nodes have room for only some of the drained pods"
 
@@ -98,5 +97,5 @@ class OpenRoom:
 
 
 def _gets_replacement(pod: Pod) -> bool:
-    stays = pod.static or pod.owner is None or traits_of(pod.owner).per_node
+    stays = pod.owner is None or belongs_to_node(pod)
     return not (stays or pod.terminating or pod.ended or pod.detached)

@@ -8,8 +8,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.values.evictions import EvictionRecord
-from policies.values.pods import Pod
-from policies.values.workload_kinds import traits_of
+from policies.values.pods import Pod, belongs_to_node
 
 _CROWDED: Final = 0.25  # of a node; arbitrary: more than its daemons use
 
@@ -24,7 +23,7 @@ def has_reason_ended(move: EvictionRecord, context: EvictionContext) -> bool:
     if blames_node or max(others, default=0.0) < _CROWDED:
         return False
     stayed = (pod for pod in _residents(move, context) if (pod.bound_at or 0.0) <= move.at)
-    return all(pod.static or traits_of(pod.owner).per_node for pod in stayed)
+    return all(belongs_to_node(pod) for pod in stayed)
 
 
 def has_service_left(move: EvictionRecord, context: EvictionContext) -> bool:

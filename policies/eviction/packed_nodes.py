@@ -1,8 +1,7 @@
 """Tells the other rules which nodes consolidation packs, so that they do not fill them again."""
 
 from policies.eviction.context import EvictionContext
-from policies.values.pods import Pod
-from policies.values.workload_kinds import traits_of
+from policies.values.pods import Pod, belongs_to_node
 
 
 def packed_nodes(context: EvictionContext) -> frozenset[str]:
@@ -32,4 +31,4 @@ def empty_packed_nodes(context: EvictionContext) -> frozenset[str]:
 
 
 def _needs_no_node(pod: Pod) -> bool:
-    return pod.terminating or pod.static or traits_of(pod.owner).per_node
+    return pod.terminating or belongs_to_node(pod)

@@ -50,6 +50,11 @@ def workload_key(pod: Pod) -> str:
     return f"{kind_of(pod)} {workload_of(pod)}"
 
 
+def revision_of(pod: Pod) -> str:
+    """Return what a pod shares with those that it joins in a scale-up, but not with those that it replaces."""
+    return pod.labels.get("controller-revision-hash") or (pod.owner.name if pod.owner else "")
+
+
 def node_to_nominate(pod: Pod, reservations: Collection[Reservation]) -> str | None:
     """Return a gated pod's checked node. Anyone can write the annotation, so an open move must confirm it."""
     steered_to = pod.annotations.get(STEERED_TO)

@@ -21,10 +21,9 @@ from policies.buoyancy.saturation import amount, capacity, capacity_ratio
 from policies.scope import service_of, workload_of
 from policies.totals.following import Readings, present_use
 from policies.values.gains import HOT, FollowedMove, Miss
-from policies.values.pods import Pod
+from policies.values.pods import Pod, belongs_to_node
 from policies.values.resources import CPU, MEMORY
 from policies.values.tolerances import MARGIN, SHARED_UP_TO
-from policies.values.workload_kinds import traits_of
 
 _SATURATED: Final = 0.98  # from here on, use no longer shows how much CPU is wanted
 _NEAR_LIMIT: Final = 0.1  # of a node; a learned limit may be this much too high, so it excuses no measured miss there
@@ -117,7 +116,7 @@ class Comparison:
     def _may_follow_drain(self, pod: Pod, move: FollowedMove) -> bool:
         """Return whether a pod is newer than a move whose source has lost all its pods since, as in an unseen drain."""
         residents = self._readings.pods_on.get(move.source, ())
-        drainable = (other for other in residents if not (other.static or traits_of(other.owner).per_node))
+        drainable = (other for other in residents if not belongs_to_node(other))
         return all(other.created_at > move.at for other in (pod, *drainable))
 
     def _namespace_of(self, moves: Iterable[FollowedMove]) -> str:

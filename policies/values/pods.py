@@ -11,7 +11,7 @@ from policies.values.resources import CPU, NO_PARTS, NOTHING, LabelSelector, Nod
 from policies.values.steering import ROLLS_BACK, STEERED_TO
 from policies.values.surges import SURGE, Detachment
 from policies.values.volumes import Attachment
-from policies.values.workload_kinds import namesake_of
+from policies.values.workload_kinds import namesake_of, traits_of
 
 NO_EVICT: Final = "bayplan.dev/no-evict"
 """Set this annotation to `"true"` on a pod, workload or node to keep Bayplan from moving its pods."""
@@ -392,6 +392,11 @@ def live_pods(pods: Iterable[Pod]) -> list[Pod]:
 def lowest_cpu_limit(pod: Pod) -> int:
     """Return the lowest usage in millicores at which a part of the pod can be throttled, or 0 if none can."""
     return pod.container_cpu_limit or pod.limits[CPU]
+
+
+def belongs_to_node(pod: Pod) -> bool:
+    """Return whether the pod is static or a DaemonSet's."""
+    return pod.static or traits_of(pod.owner).per_node
 
 
 def is_stateful(pod: Pod) -> bool:

@@ -1,6 +1,7 @@
 """The marks that the steering webhook puts on a replacement, and what it asks of the scheduler."""
 
 import math
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
@@ -31,6 +32,24 @@ class NodeTerm(NamedTuple):
     weight: int
     node: str
     against: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Avoidance:
+    """The `nodes` that a service's new pods avoid, the busiest first.
+
+    The other nodes have `places` for so many pods of one revision. By revision, `taken` counts the pods that hold one,
+    among those created before the second `counted_at`.
+    """
+
+    nodes: Sequence[str]
+    places: int
+    taken: Mapping[str, int]
+    counted_at: int
+
+    def free_places(self, revision: str) -> int:
+        """Return for how many pods of a revision the avoidance holds, from `counted_at` on."""
+        return self.places - self.taken.get(revision, 0)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -21,8 +21,8 @@ from policies.values.steering import GATE, MOVED_BECAUSE, REPLACES, STEERED_TO, 
 
 _Raw = Mapping[str, Any]
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
-# True of every node. A term has no name, and a pod's affinity cannot be edited afterwards.
 _OWNERS_COPIES: Final = 4  # an avoided node then trails by 160 points
+# True of every node. A term has no name, and a pod's affinity cannot be edited afterwards.
 _SIGNATURE: Final = {"key": "metadata.name", "operator": "NotIn", "values": ["added-by.bayplan.dev"]}
 
 

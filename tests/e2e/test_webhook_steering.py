@@ -16,6 +16,7 @@ from launching.cluster_objects import LEASES, OWN, PLANS, RECORDS, REPORTS, SLOT
 from launching.webhook import drains_installed, serving
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
+from policies.values.steering import Avoidance
 from policies.values.surges import Surge, SurgePhase
 from sources.kube.custom_resources import API_VERSION, encode_record
 from sources.kube.leases import RESERVATIONS
@@ -127,7 +128,8 @@ def test_a_hot_pod_surges_to_the_checked_node(case, policy):
 def test_rollout_avoids_the_node_on_which_a_service_misses(case):
     case.lay_out(requested=1)
     case.request(case.source, 2)
-    avoided = encode_avoided_nodes({f"Deployment {case.scene.namespace}/web": [case.busy, "gone"]}, now=time.time())
+    avoidance = Avoidance(nodes=[case.busy, "gone"], places=4, taken={}, counted_at=int(time.time()))
+    avoided = encode_avoided_nodes({f"Deployment {case.scene.namespace}/web": avoidance}, now=time.time())
     metadata = {"name": "descheduler", "annotations": {AVOIDED_NODES: avoided}}
     case.scene.api.create(REPORTS, {"apiVersion": API_VERSION, "kind": "DeschedulerReport", "metadata": metadata})
     time.sleep(1)  # the replicas do not acknowledge a report

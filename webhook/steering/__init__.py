@@ -4,7 +4,7 @@ Read `pods.py` first: it asks `policies/placement/steering.py` whether a new pod
 docs/design/moves.md.
 
 * `moves.py` follows the reservations, the rollbacks, and the nodes that a service's other new pods avoid.
-* `claims.py` lets only one pod have each reservation.
+* `claims.py` lets only one pod have each reservation, and counts the pods that avoid nodes.
 * `sources/kube/preferred_terms.py` writes the node affinity.
 * `gates.py` lifts the pod's scheduling gate, if it has one.
 

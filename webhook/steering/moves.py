@@ -1,11 +1,12 @@
 """The moves that wait for a replacement or are rolled back, as one replica knows them and says so in its Lease."""
 
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Final
 
 from policies.eviction.reservations import Reservation
 from policies.values.drains import EvictionHold
+from policies.values.steering import Avoidance
 from sources.kube.holds import holds_of
 from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming, WatchSettings
 from sources.kube.leases import RESERVATIONS, SCHEDULERS, encode_enforce
@@ -55,10 +56,10 @@ class OpenMoves:
         now = self.watch.server_time.now()
         return [reservation for reservation in self._reservations if now < reservation.until] if self.steers else []
 
-    def avoided_nodes(self, workload: str) -> Sequence[str]:
+    def avoidance(self, workload: str) -> Avoidance | None:
         """Return the nodes that the descheduler has lately told a workload's new pods to avoid."""
         avoided = self._avoided
-        return avoided.nodes.get(workload, ()) if self.watch.server_time.now() < avoided.until and self.steers else ()
+        return avoided.services.get(workload) if self.watch.server_time.now() < avoided.until and self.steers else None
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations of the replica's Lease. The descheduler waits for them before it begins a move."""

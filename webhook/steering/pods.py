@@ -10,7 +10,7 @@ import orjson
 from prometheus_client import Counter
 
 from policies.eviction.reservations import Reservation
-from policies.placement.steering import awaiting, preference_for, workload_key
+from policies.placement.steering import awaiting, preference_for, revision_of, workload_key
 from policies.values.pods import Pod
 from policies.values.steering import GATE, PROBE_ANSWERED, PROBE_EVENT, ROLLS_BACK, Preference
 from policies.values.surges import Rollback
@@ -58,7 +58,7 @@ class PodReviewer:
         return self._failed_claims + self._gates.failed_writes
 
     def review(self, raw: _Raw) -> Response | Callable[[], Response]:
-        """Answer at once, unless the pod may be the replacement of a move that nobody has claimed."""
+        """Answer at once, unless the pod may claim a move, or a place off the nodes that it should avoid."""
         if raw["kind"]["kind"] != "Pod":
             return self._answer_probe(raw)
         pod = _decode_new_pod(raw, now=self._clock.now())
@@ -67,10 +67,11 @@ class PodReviewer:
         if (old := self._claim_rollback(pod)) is not None:
             self._answers.labels("gated").inc()
             return _patched(_gate_for_rollback(raw["object"], old))
+        until = self._clock.monotonic() + _CLAIM_WITHIN
         if not (found := self._claims.unclaimed(awaiting(pod, self._moves.reservations()))):
-            return self._avoid(raw["object"], pod)
+            return self._avoid(raw["object"], pod, until=until)
         # Even a StatefulSet's pod claims: if a later admission step refuses our patch, the next try passes unchanged.
-        return partial(self._claim, raw["object"], pod, found, until=self._clock.monotonic() + _CLAIM_WITHIN)
+        return partial(self._claim, raw["object"], pod, found, until=until)
 
     def tasks(self) -> Mapping[str, Task]:
         """Return the heartbeat, the gate controller and the watch of the holds."""
@@ -127,7 +128,8 @@ class PodReviewer:
             _LOG.warning("the replacement of %s/%s is not steered: %s", pod.namespace, found[0].record.pod, error)
             return self._pass("failed")
         if own is None:
-            return self._avoid(raw, pod)
+            answer = self._avoid(raw, pod, until=until)
+            return answer() if callable(answer) else answer
         return self._steer(raw, pod, own, can_lift=own.record.surging and self._can_lift(pod, until))
 
     def _can_lift(self, pod: Pod, until: float) -> bool:
@@ -144,11 +146,26 @@ class PodReviewer:
         _LOG.info("the replacement of %s/%s prefers %s", pod.namespace, own.record.pod, preference.node)
         return _patched(_changes(raw, preference))
 
-    def _avoid(self, raw: _Raw, pod: Pod) -> Response:
-        if pod.node is not None or not (nodes := self._moves.avoided_nodes(workload_key(pod))):
+    def _avoid(self, raw: _Raw, pod: Pod, *, until: float) -> Response | Callable[[], Response]:
+        if pod.node is not None or (avoidance := self._moves.avoidance(workload_key(pod))) is None:
             return self._pass("unchanged")
-        self._answers.labels("avoiding").inc()
-        return _patched({"/spec/affinity": with_avoidance(raw["spec"].get("affinity"), nodes)})
+        group = f"{workload_key(pod)} {revision_of(pod)}"
+        free = avoidance.free_places(revision_of(pod))
+        if self._claims.places_taken(group, since=avoidance.counted_at) >= free:
+            return self._pass("unchanged")
+
+        def take_place() -> Response:
+            try:
+                if not self._claims.take_place(group, free=free, since=avoidance.counted_at, until=until):
+                    return self._pass("unchanged")
+            except ApiError as error:
+                self._failed_claims += 1
+                _LOG.warning("a new pod of %s avoids no node: %s", workload_key(pod), error)
+                return self._pass("failed")
+            self._answers.labels("avoiding").inc()
+            return _patched({"/spec/affinity": with_avoidance(raw["spec"].get("affinity"), avoidance.nodes)})
+
+        return take_place
 
     def _pass(self, answer: str) -> Response:
         self._answers.labels(answer).inc()

@@ -27,11 +27,10 @@ from policies.eviction.slow_starts import is_on_its_way
 from policies.feasibility.occupancy import Mask
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
-from policies.values.pods import Phase, Pod, lowest_cpu_limit
+from policies.values.pods import Phase, Pod, belongs_to_node, lowest_cpu_limit
 from policies.values.resources import CPU
 from policies.values.signals import NodeStanding
 from policies.values.surges import Cause
-from policies.values.workload_kinds import traits_of
 
 # All are seconds, and arbitrary.
 _HOUR: Final = 3600.0
@@ -205,7 +204,7 @@ def _nodes_that_harmed_a_pod(context: EvictionContext) -> Iterator[str]:
 
 def runs_ordinary_pod(pods: Iterable[Pod]) -> bool:
     """Return whether a node's pods show that it works. Its own agents also run on a node that is broken."""
-    return any(pod.ready and not (pod.static or pod.host_network or traits_of(pod.owner).per_node) for pod in pods)
+    return any(pod.ready and not (pod.host_network or belongs_to_node(pod)) for pod in pods)
 
 
 def untried_nodes(forecast: ClusterForecast) -> Mask:

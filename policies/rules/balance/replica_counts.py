@@ -6,8 +6,7 @@ from typing import Any, Final
 
 from policies.values.cluster import Cluster
 from policies.values.indexer import Changes, as_indexer
-from policies.values.pods import Pod
-from policies.values.workload_kinds import traits_of
+from policies.values.pods import Pod, belongs_to_node
 
 HEAP: Final = 3  # pods; arbitrary: kube-scheduler's own spreading leaves differences of one or two
 
@@ -37,7 +36,7 @@ def came_at(pod: Pod) -> float:
 
 
 def _place(pod: Pod | None) -> tuple[str, str, float] | None:
-    if not (pod and pod.node) or pod.terminating or pod.ended or pod.static or traits_of(pod.owner).per_node:
+    if not (pod and pod.node) or pod.terminating or pod.ended or belongs_to_node(pod):
         return None
     return pod.node, pod.owner.uid if pod.owner else pod.uid, came_at(pod)
 

@@ -1,5 +1,6 @@
 """A rollout of a service that has been cured of its noisy neighbour, under the shipped preset."""
 
+from collections import Counter
 from contextlib import closing
 
 import pytest
@@ -8,7 +9,7 @@ from evaluation.stage import ZONE, make_node
 from policies.values.controls import Pause
 from policies.values.pods import LATENCY
 from simulator.cluster import spread_over_nodes
-from simulator.kube.objects import Failure
+from simulator.kube.objects import Failure, merged
 from simulator.services import OWN
 from sources.kube.decode.pods import decode_pod
 from sources.kube.leases import encode_pause
@@ -126,6 +127,48 @@ def test_replicas_are_not_sent_to_nodes_that_cannot_hold_them(site):
     site.run(70)
 
     assert not roll_out(site)
+
+
+@pytest.mark.parametrize(("enforce", "avoiding", "above_even_share"), [("other", 0, 0), ("shop", 6, 1)])
+def test_rollout_and_scale_up_keep_the_spread(enforce, avoiding, above_even_share):
+    with closing(SteeredSite(tuple("abcdef"))) as site:
+        site.deploy("hog", list("cdef"), cores=1, uses=5.0, pinned=True)
+        site.deploy("sleeper", list("ab"), cores=1, uses=1, pinned=True)
+        site.deploy("web", list("abcdef"), cores=0.2, pinned=True)
+        site.set_load("web", 0.7, latency=0.03)
+        site.patch("deployments", "web", {"metadata": {"annotations": {LATENCY: "p99 <= 120ms"}}}, "shop")
+        site.start(enforce=[enforce]).run(500)
+
+        assert len(roll_out(site)) == avoiding
+        assert max(Counter(site.nodes_of("web")).values()) <= 1 + above_even_share
+
+        site.run(120)
+        site.scale("web", 24)
+        site.run(30)
+
+        assert len(site.nodes_of("web")) == 24
+        assert max(Counter(site.nodes_of("web")).values()) <= 4 + above_even_share
+
+
+def test_webhooks_share_the_places_of_each_revision(site):
+    def avoiding(**labels):
+        request = merged(request_for(site), {"object": {"metadata": {"labels": labels}}})
+        return sum("patch" in replica.review(request) for replica in site.cluster.steering * 5)
+
+    cure(crowd(site))
+
+    # Two nodes have two places each, and three replicas run there.
+    assert avoiding() == 1
+    assert avoiding(**{"controller-revision-hash": "next"}) == 4
+
+
+@pytest.mark.parametrize(("hog_uses", "is_avoided"), [(4.22, False), (4.6, True)])
+def test_node_just_above_the_limit_costs_no_spread(site, hog_uses, is_avoided):
+    # The limit is 63%. A replica would take the node to 64% or to 68%.
+    cure(crowd(site)).set_load("hog", hog_uses)
+    site.run(240)
+
+    assert bool(roll_out(site)) == is_avoided
 
 
 def test_guessed_limit_changes_no_pod(site):

@@ -21,7 +21,7 @@ rules:
 - apiGroups: [bayplan.dev]
   resources: [deschedulerreports]
   verbs: [list, watch]
-# For its heartbeat, and to assign each move to one new pod.
+# For its heartbeat, to assign each move to one new pod, and to count the pods that avoid nodes.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [get, create, patch, delete]
