@@ -32,6 +32,8 @@ def in_true_unit(estimates: Floats, bounds: Bounds, *, assumed: float, native: b
     stored = estimates / assumed
     if native and unit == _SECOND:
         stored[stored > _FIRST_DEFAULT_BOUND] = np.nan  # this may be the slow tail of a service that counts in ms
+    elif unit == _SECOND:
+        stored[estimates >= max(bounds)] = np.nan  # milliseconds would all land beyond the last bound, and look slow
     if (assumed, unit) == (_SECOND, _MILLISECOND):
         stored[stored <= _FIRST_DEFAULT_BOUND] = np.nan  # seconds would all land in the first bucket, and look fast
     return stored * unit, tuple(round(bound / assumed * unit, 9) for bound in bounds)

@@ -28,9 +28,8 @@ def test_the_bounds_tell_the_unit(store, metric, bounds, scale):
     assert reading.bounds["shop/web-0"][-1] == 10
 
 
-@pytest.mark.parametrize("takes", [7, 28])
-def test_a_very_slow_service_keeps_the_unit_of_its_bounds(store, takes):
-    store.histogram(NEW, scraped("web-0"), takes, bounds=SECONDS)
+def test_a_very_slow_service_keeps_the_unit_of_its_bounds(store):
+    store.histogram(NEW, scraped("web-0"), 7, bounds=SECONDS)
 
     assert verdicts(store.read(line="p99 <= 5s"), objective=5) == ["missed"]
 
@@ -65,6 +64,7 @@ def test_filled_buckets_never_replace_the_usual_unit(store, metric, takes):
 @pytest.mark.parametrize(
     ("metric", "bounds", "takes"),
     [
+        pytest.param(NEW, SECONDS, 40, id="ms in buckets for s"),
         pytest.param(NEW, MILLISECONDS, 0.4, id="s in buckets for ms"),
         pytest.param(NEW, (1, 2, 5, 10, 30), 3, id="either"),
         pytest.param(OLD, (0.1, 0.25, 0.5), 0.4, id="not as usual"),
