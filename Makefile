@@ -45,7 +45,7 @@ PYTEST_UNIT = $(BIN)/pytest -n auto --dist worksteal $(addprefix --ignore=tests/
 PYTEST_RETRYING = $(BIN)/python -m tests.retrying
 # Debian packages of the tests and the demonstration: the program that shows that each is there, and its package.
 DEBIAN := prometheus:prometheus promtool:prometheus prometheus-node-exporter:prometheus-node-exporter ip:iproute2 \
-	/usr/sbin/iptables:iptables
+	/usr/sbin/iptables:iptables /usr/sbin/dnsmasq:dnsmasq-base
 
 # Some environments forbid it. Without kept bytecode each start of a service compiles 800 modules: 4 s instead of 1.7.
 unexport PYTHONDONTWRITEBYTECODE
@@ -321,11 +321,16 @@ e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where 
 ##@ make e2e SUITE=NAME, on real nodes
 
 .PHONY: e2e-nodes-short
-e2e-nodes-short: build-nodes ## run CI's tests on real nodes: one move relieves CPU contention, another lets a pod grow (3 min)
-	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move tests/nodes/test_resize.py
+e2e-nodes-short: $(HELM) build-nodes ## run CI's tests on real nodes: moves relieve CPU contention, let a pod grow, and cure a slow service (10 min)
+	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move tests/nodes/test_resize.py \
+		tests/nodes/latency/test_cures.py::test_a_single_replica_that_is_slow_from_its_start_tries_a_quiet_node
+
+.PHONY: e2e-latency
+e2e-latency: $(HELM) build-nodes ## slow down services on real nodes, and print their latency before and after each cure (35 min)
+	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes/latency
 
 .PHONY: e2e-nodes
-e2e-nodes: build-nodes ## run the tests on real kubelets and containers (needs root); filter with ONLY=WORD
+e2e-nodes: $(HELM) build-nodes ## run the tests on real kubelets and containers (needs root); filter with ONLY=WORD
 	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes
 
 .PHONY: e2e-kernels
@@ -427,7 +432,7 @@ build-virtual-nodes: build-nodes ## install QEMU, and fetch Debian's kernel for 
 
 .PHONY: install-prerequisites
 install-prerequisites: images $(HELM) $(KUBEADM)
-	@$(MAKE) --no-print-directory debian-packages DEBIAN="/usr/sbin/dnsmasq:dnsmasq-base openssl:openssl"
+	@$(MAKE) --no-print-directory debian-packages DEBIAN=openssl:openssl
 
 .PHONY: debian-packages
 debian-packages: ## install the Debian packages that the demo and the tests need

@@ -1,4 +1,5 @@
-# Runs every installation and every walk through the manual, of which .ci/run runs only some. The release calls this too.
+# Runs every installation, walk through the manual and slow service, of which .ci/run runs only some.
+# The release calls this too.
 name: installations
 on:
   schedule:
@@ -21,6 +22,7 @@ jobs:
         - {suite: installations, kubernetes: "1.37"}
         - {suite: installations, kubernetes: "1.32"}
         - {suite: jobs, kubernetes: "1.37"}
+        - {suite: latency, kubernetes: "1.37"}
     container:  # as in ci.yaml
       image: python:3.14-bookworm
       options: --privileged --cgroupns=host --init --shm-size=1g
@@ -35,3 +37,4 @@ jobs:
       env:
         SUITE: ${{ matrix.suite }}
         KUBERNETES: ${{ matrix.kubernetes }}
+        E2E_WITHOUT_LIMITS: "1"  # as in ci.yaml

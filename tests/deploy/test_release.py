@@ -27,7 +27,7 @@ def test_every_installation_runs_each_night_and_for_a_release():
     runs = installations["jobs"]["install"]["strategy"]["matrix"]["include"]
 
     assert schedule["cron"].endswith(" * * *")
-    assert {run["suite"] for run in runs} == {"installations", "jobs"}
+    assert {run["suite"] for run in runs} == {"installations", "jobs", "latency"}
     assert JOBS["installations"]["uses"].endswith("/installations.yaml")
 
 

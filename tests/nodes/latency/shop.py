@@ -11,7 +11,6 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
-from dataclasses import replace
 from functools import partial
 
 from controlplane import configs, objects
@@ -30,6 +29,7 @@ from tests.nodes.workloads import PRE_STOP, answers, workload
 BUSY, QUIET = "node-2", ("node-1", "node-3")  # the nodes take the CPUs in turn
 SERVER = workload("-ready-after=3s", cpu="20m", lifecycle=PRE_STOP, terminationGracePeriodSeconds=10)
 HOG = workload("-period=1s", cpu="300m")
+_HOG_CORES = 0.58  # with a server, its node is at about 65%
 _RATE = 12  # requests a second for each replica
 _LEAST_WEIGHT = 2  # millicores; on nodes with more CPUs, Bayplan's cycles would not delay the servers either
 _SHAPE = NamespacedShape(pinned=True, kubelet_flags=prerequisites.SHAPE.kubelet_flags)
@@ -43,6 +43,7 @@ class Shop:
     def __init__(self, cluster, checkout, build):
         self.cluster, self.plane, self.checkout = cluster, cluster.plane, checkout
         self.targets = self.plane.run.folder / "targets.json"
+        self.opened_at = None
         self._build = build
         self._apps = []
         self._cores = {}
@@ -66,6 +67,7 @@ class Shop:
         """Start kube-scheduler, and wait until all pods are Ready."""
         self.plane.start_scheduler("kube-scheduler", configs.without_extender())
         wait(lambda: all(is_ready(pod) for app in self._apps for pod in self.pods(app)), "the pods", interval=0.5)
+        self.opened_at = time.time()
 
     def install(self):
         """Install the chart as the README says, with nothing but the registry and `enforce`, unless that is done."""
@@ -87,10 +89,15 @@ class Shop:
         """Return the nodes of those pods."""
         return sorted(map(node_of, self.pods(app)))
 
-    def hog(self, app, cores):
-        """Make an app's pods use this much CPU from now on, and their replacements too. Return the time."""
-        self._cores = self._cores | {app: cores}
-        return time.time()
+    def hog(self, app):
+        """Make an app's pods use CPU from now on, and their replacements too."""
+        self._cores = self._cores | {app: _HOG_CORES}
+
+    def roll_out(self, app, command):
+        """Change a Deployment with a command of kubectl, and wait until its old pods have gone."""
+        old = {pod["metadata"]["uid"] for pod in self.pods(app)}
+        self.checkout.run(*(f"kubectl -n {app} {words} deployment {app}" for words in (command, "rollout status")))
+        wait(lambda: old.isdisjoint(pod["metadata"]["uid"] for pod in self.pods(app)), "the old pods to end")
 
     @contextmanager
     def serving(self, app):
@@ -103,10 +110,12 @@ class Shop:
         wait(lambda: answers(address), f"the Service of {app}", interval=0.2)
         log = self.plane.run.subfolder("logs") / f"requests-{app}.jsonl"
         arguments = [sys.executable, "-m", "tests.nodes.latency.client", address, str(_RATE * len(self.pods(app)))]
-        command = Command(name=f"client-{app}", arguments=arguments, output=log, ready=lambda: read_log(log))
+        read = partial(read_log, log)
+        environment = {"PYTHONPATH": str(guide.ROOT)}
+        client = Command(name=f"client-{app}", arguments=arguments, environment=environment, output=log, ready=read)
         try:
-            with self.plane.run.program(replace(command, environment={"PYTHONPATH": str(guide.ROOT)})):
-                yield partial(read_log, log)
+            with self.plane.run.program(client):
+                yield read
         finally:
             self.checkout.attempt("bayplan status; bayplan report")  # for the transcript
             self._cores = dict.fromkeys(self._cores, 0)

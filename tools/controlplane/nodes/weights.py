@@ -1,5 +1,7 @@
-"""Pods' CPU time and pressure, and their CPU weights on a machine whose CPU controller belongs to cgroup v1."""
+"""Pods' CPU time and pressure, and their CPU weights where the kubelets cannot set them."""
 
+import math
+import os
 from pathlib import Path
 
 from controlplane.nodes import machine
@@ -11,6 +13,8 @@ from controlplane.processes import ProgramError
 _VERSION_1 = Path("/sys/fs/cgroup/cpu")
 _SHARES_PER_CORE = 1024
 _MOST_SHARES = 262_144
+_NICE_STEP = 1.25  # the ratio of the weights of two neighbouring nice values (sched(7))
+_MILLICORES_AT_NICE_0 = 4  # so that the lowest nice value, -20, stands for about 350
 
 
 def node_of(cluster: RealCluster, pod: Object) -> NamespacedNode:
@@ -37,27 +41,40 @@ def waited_seconds(group: Path) -> float:
 
 
 class PodWeights:
-    """Weighs a cluster's pods by their CPU requests, if their kubelets cannot."""
+    """Weighs a cluster's pods by their CPU requests, if their kubelets cannot.
+
+    Without a CPU controller in cgroup v1, nice values stand in for the weights. They apply to each thread.
+    """
 
     def __init__(self, cluster: RealCluster) -> None:
-        self._cluster, self._group = cluster, None if machine.enforces_limits() else _own_group(cluster)
+        self._cluster = cluster
+        self._is_needed = not machine.enforces_limits()
+        self._group = _own_group(cluster) if (_VERSION_1 / "cpu.shares").exists() else None
 
     def apply(self, pod: Object, millicores: int | None = None) -> None:
-        """Give a running pod its weight, unless it has it. By default that of its requests, which are in millicores."""
-        if self._group is None or (group := self._group / pod["metadata"]["uid"]).exists():
+        """Give a running pod its weight: by default that of its requests, which must be in millicores."""
+        if not self._is_needed or (self._group and (self._group / pod["metadata"]["uid"]).exists()):
             return
         requests = (one["resources"]["requests"]["cpu"] for one in pod["spec"]["containers"])
         millicores = millicores or sum(int(request.removesuffix("m")) for request in requests)
+        containers = pod_cgroup(self._cluster, pod)
+        if self._group is None:
+            nice = round(math.log(_MILLICORES_AT_NICE_0 / millicores, _NICE_STEP))
+            for thread in _members(containers, "cgroup.threads"):
+                os.setpriority(os.PRIO_PROCESS, int(thread), nice)
+            return
+        group = self._group / pod["metadata"]["uid"]
         group.mkdir()
         (group / "cpu.shares").write_text(str(millicores * _SHARES_PER_CORE // 1000))
-        for members in pod_cgroup(self._cluster, pod).glob("*/cgroup.procs"):
-            for process in members.read_text().split():
-                (group / "cgroup.procs").write_text(process)
+        for process in _members(containers, "cgroup.procs"):
+            (group / "cgroup.procs").write_text(process)
+
+
+def _members(pod: Path, kind: str) -> list[str]:
+    return [member for file in pod.glob(f"*/{kind}") for member in file.read_text().split()]
 
 
 def _own_group(cluster: RealCluster) -> Path:
-    if not (_VERSION_1 / "cpu.shares").exists():
-        raise ProgramError(f"expected a CPU controller in cgroup v2 or in {_VERSION_1}, found none")
     group = cluster.plane.run.cgroup(_VERSION_1)
     (group / "cpu.shares").write_text(str(_MOST_SHARES))  # the machine's other work would not be on a node
     return group
