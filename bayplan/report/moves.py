@@ -26,8 +26,8 @@ class MoveHistory:
         missing = (name for name, service in self.services.items() if service.missing)
         if record.for_services:
             return any(service_keys(name).keys() & record.for_services.keys() for name in missing)
-        workload = record.workload and f"{record.namespace}/{record.workload.name}"
-        return (record.slack or 0.0) < 0 and workload in missing
+        own = record.workload
+        return own is not None and (record.slack or 0.0) < 0 and f"{record.namespace}/{own.name}" in missing
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -9,11 +9,14 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
-from policies.values.evictions import Landing, RecordState
+from policies.rules.slo.backoff import service_keys
+from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
+from policies.values.tolerances import Service, Tolerances
 from policies.values.totals import DAY, Figure
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import encode_record
 from sources.kube.decode.fields import rfc3339
+from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS
 from tests.bayplan.explain.commands import Api
 from tests.builders import NOW
@@ -191,6 +194,21 @@ def test_older_moves_with_downtime_or_a_result_are_listed_before_plain_ones(repo
     assert "Did not help: the replacement came back to the same node." in text
     assert "These are 5 of the 7 moves on record.\n  The EvictionRecords of 5 other moves have expired." in text
     assert "Why: &lt;b&gt;full" in (tmp_path / "r.html").read_text()
+
+
+@pytest.mark.parametrize("missing", ["shop/web", "shop/other"])
+def test_a_service_that_misses_again_is_not_said_to_be_helped(report, missing):
+    slack = {"before": {"slack": -2.0}, "after": {"slack": 0.5}}
+    seen = Verification(landing=Landing.MOVED, benefit=Benefit(verdict=Verdict.HELPED), **slack)
+    record = moved("hog", verification=seen, evidence={f"forService.{key}": 1.0 for key in service_keys("shop/web")})
+    stored = report_with(month(NOW))
+    services = {"shop/web": Service(measured=1)} | {missing: Service(measured=1, missing=1)}
+    stored["metadata"]["annotations"][TOLERANCES] = encode_tolerances(Tolerances(at=NOW, services=services))
+
+    text = report(stored=stored, records=[record])
+
+    assert ("Helped at first, but the service misses its objective now." in text) == (missing == "shop/web")
+    assert ("Helped: the service met its objective after the move." in text) == (missing != "shop/web")
 
 
 def test_a_move_that_was_observed_twice_is_listed_once_and_not_as_done(report):
