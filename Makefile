@@ -321,12 +321,12 @@ e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where 
 ##@ make e2e SUITE=NAME, on real nodes
 
 .PHONY: e2e-nodes-short
-e2e-nodes-short: $(HELM) build-nodes ## run CI's tests on real nodes: moves relieve CPU contention, let a pod grow, and cure a slow service (10 min)
+e2e-nodes-short: $(HELM) build-nodes ## run CI's tests on real nodes: moves relieve CPU contention, let a pod grow, and cure a slow service (11 min)
 	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move tests/nodes/test_resize.py \
 		tests/nodes/latency/test_cures.py::test_a_single_replica_that_is_slow_from_its_start_tries_a_quiet_node
 
 .PHONY: e2e-latency
-e2e-latency: $(HELM) build-nodes ## slow down services on real nodes, and print their latency before and after each cure (35 min)
+e2e-latency: $(HELM) build-nodes ## slow down services on real nodes, and print their latency before and after each cure (30 min)
 	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes/latency
 
 .PHONY: e2e-nodes

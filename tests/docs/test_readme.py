@@ -120,9 +120,15 @@ def downtime(text):
     return [with_bayplan, str(round(int(alone) / 60))]
 
 
+def cure(text):
+    """Return the seconds to the eviction, the percentile, and its value during the trouble and afterwards."""
+    _, during, after, seconds, *_ = figures(re.search(r"(?m)^\| one of three replicas moves (.*)", text)[1])
+    return [seconds, "99", during, after]
+
+
 # By link text: the headline's figures, from the linked section.
 HEADLINES = {
-    "Latency": generated("less-missed"),
+    "Latency": cure,
     "Overload": generated("less-overload"),
     "Pending pods": generated("scheduled"),
     "Drains": downtime,
