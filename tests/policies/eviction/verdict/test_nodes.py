@@ -5,13 +5,14 @@ from dataclasses import replace
 
 import pytest
 
+from policies.eviction.ended_reasons import has_reason_ended
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.verdict.destinations import Destination
 from policies.eviction.verdict.intents import Intent, Nodes
 from policies.eviction.verdict.moved_in_vain import promising_destinations
 from policies.eviction.verdict.nodes import allowed_nodes, closed_nodes
 from policies.values.evictions import Landing
-from policies.values.pods import Constraints, PodTerm
+from policies.values.pods import Constraints, Phase, PodTerm
 from policies.values.signals import Confidence
 from tests.builders import HOUR, NOW
 from tests.policies.drains.cases import SIBLING
@@ -63,6 +64,19 @@ def test_check_closes_its_node_unless_that_is_a_last_resort(kind, given, closed)
     assert list(allowed_nodes(intent, forecast)(candidate.pod)) == [True, True, not closed]
     assert allowed_nodes(intent, forecast)(None).all() == (not closed or kind is not Nodes.RELIEVED)
     assert allowed_nodes(replace(intent, last_resort=kind), forecast)(candidate.pod).all()
+
+
+@pytest.mark.parametrize(
+    ("later", "closed"),
+    [({}, True), ({"phase": Phase.SUCCEEDED}, True), ({"static": True}, False)],
+    ids=["a successor", "a finished job", "the node's own pod"],
+)
+def test_ban_outlasts_the_crowding_pods_unless_the_node_is_emptied(later, closed):
+    candidate, context = scene(left(replacement="web-0", evidence=CROWDED))
+    pod = replace(candidate.pod, name="job", uid="uid-job", node="n3", bound_at=NOW, **later)
+    cluster = replace(context.cluster, pods={**context.cluster.pods, pod.uid: pod})
+
+    assert has_reason_ended(make_record(node="n3", evidence=CROWDED), replace(context, cluster=cluster)) is not closed
 
 
 @pytest.mark.parametrize(
