@@ -215,6 +215,8 @@ def _service_lines(services: Sequence[_Json], waits: Mapping[str, _Json]) -> lis
 
 def _service_step(service: _Json, wait: _Json | None) -> str:
     """Return a service's countdown, or else its move without the names: `moving its neighbour`."""
+    if service["state"] == "disabled":
+        return ""  # its line gives the cause instead
     if wait and wait["inSeconds"] is not None:
         return f"next try in {format_duration(max(1, wait['inSeconds']))}"
     if wait and (cron_job := _AT_CRON_JOB.search(wait["message"])):

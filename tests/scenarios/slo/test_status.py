@@ -17,6 +17,7 @@ from bayplan.assess.surroundings import Surroundings
 from bayplan.explain.inputs import LiveInputs
 from extender.page.frames import FrameReader
 from policies.values.pods import LATENCY
+from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.prometheus import SimulatedPrometheus
 from sources.kube.listing import list_cluster
 from sources.kube.report.slo_limits import TOLERANCES
@@ -230,3 +231,17 @@ def test_assess_lists_the_services_and_names_the_request_in_each_format(monkeypa
         assert "cpu: 700m" in text
         assert "1 of 1 measured by istio_request_duration_milliseconds" in text
     assert "4 services have a latency objective, of which 3 can be measured" in html
+
+
+def test_a_disabled_services_line_gives_the_cause_and_not_its_last_move(monkeypatch):
+    with WatchedShop(monkeypatch, ("n1", "n2", "n3")) as shop:
+        shop.crowd()
+        shop.wait(240)
+        assert "cart" in shop.evicted()
+        stopped = {"metadata": {"annotations": {LATENCY: "p99 <= 150ms"}}, "spec": {"replicas": 0}}
+        with shop.server.writing() as writer:
+            for app in ("cart", "search"):
+                writer.patch(DEPLOYMENTS, ("shop", app), stopped)
+        shop.wait(60)
+
+        assert "shop/cart disabled it has no pod" in lines_of(status())
