@@ -303,7 +303,8 @@ def _latency_reading(
         if stored_bounds is None:
             cells[rows, :, VALUE] = np.nan
             continue
-        estimates, shared_bounds = cells[rows, :, VALUE], stored_bounds
+        estimates = cells[rows, :, VALUE]
+        shared_bounds = stored_bounds
         if histogram.unit_is_assumed:
             estimates, shared_bounds = in_true_unit(
                 estimates, stored_bounds, assumed=histogram.unit, native=histogram.native
