@@ -121,7 +121,7 @@ buoyancy:  # headroom is 1 minus the score of the busiest resource
 eviction:  # without Bayplan's guards
   paused: false  # set to true to stop evictions during an incident
   limits: []  # the paper has none
-  victimsPerNode: 1  # one victim, then look again
+  victimsPerNode: 110  # every pod that misses its objective goes; buoyancy itself picks only one
   minReadyReplicas: 0  # single replicas are evicted too
   minPodAge: 0s  # new pods are evicted too
   readyFor: 0s  # the next pod of a workload may go at once

@@ -78,6 +78,28 @@ def test_coarse_steps_give_the_figures_of_fine_ones_on_one_node():
     assert coarse["evictions"] > 0
 
 
+@pytest.fixture
+def crowded(monkeypatch):
+    """One node with twelve pods that miss their objective. Its requests have room for the pod that arrives at 90 s."""
+    workload = LoadedService(service=SERVICES[-1], pattern="constant", period=100, phase=0)
+    monkeypatch.setattr(LoadedService, "draw", lambda _: workload)
+    return replace(overload(1), requested=0.75, gap=90, seconds=105, settling=0)
+
+
+@pytest.mark.parametrize("variant", ["window 0 s", "window 60 s"])
+def test_a_soft_limit_evicts_every_pod_that_misses_in_one_cycle(crowded, variant):
+    figures = ScenarioPlayback(replace(crowded, gap=5, seconds=15), VARIANTS[variant], 1).run()
+
+    assert figures["evictions"] == 12
+
+
+@pytest.mark.parametrize(("variant", "admitted"), [("window 0 s", 0), ("window 60 s below -0.2", 0), ("stock", 100)])
+def test_a_soft_limit_admits_no_pod_beside_one_that_misses(crowded, variant, admitted):
+    paused = replace(VARIANTS[variant], patches=(*VARIANTS[variant].patches, {"eviction": {"paused": True}}))
+
+    assert ScenarioPlayback(crowded, paused, 1).run()["admitted"] == admitted
+
+
 @pytest.mark.expects_traceback("ZeroDivisionError")
 def test_a_failing_cycle_fails_the_run(monkeypatch):
     monkeypatch.setattr("descheduler.cycle.cycle.Cycle.run", lambda *_, **__: 1 / 0)

@@ -83,13 +83,24 @@ def soft_limit(window: int, threshold: float = 0.0) -> str:
     return f"window {window} s" + (f" below {threshold:g}" if threshold else "")
 
 
+def _by_slack_alone(window: int, threshold: float) -> PolicyVariant:
+    """Return a soft limit without buoyancy. As in the paper, average slack decides both admissions and evictions."""
+    return _paper(
+        {
+            "signals": {"resources": None},
+            "slos": {"window": f"{window}s", "evictBelow": threshold},
+            # The policy allows neither of the other two thresholds above `filterBelow`.
+            "buoyancy": {"filterBelow": threshold, "descheduleBelow": threshold, "clearAbove": threshold},
+        }
+    )
+
+
 def _setting(path: str, value: object) -> Raw:
     section, name = path.split(".")
     follows = {"clearAbove": None} if name == "descheduleBelow" else {}
     return {section: {name: value, **follows}}
 
 
-_WITHOUT_BUOYANCY: Final[Raw] = {"signals": {"resources": None}, "buoyancy": {"includeSlack": "off"}}
 _PLANS: Final[Raw] = {"plan": {"trigger": "periodic", "eviction": {"minPodAge": "0s", "minReadyReplicas": 0}}}
 _RELIEF: Final[Raw] = {"plan": {"relief": True}}
 _LONG_WINDOW: Final = _setting("slos.window", "3m")
@@ -108,9 +119,7 @@ _SWEPT: Final[Mapping[str, tuple[object, ...]]] = {
 }
 
 SOFT_LIMITS: Final = {
-    soft_limit(window, below): _paper(_WITHOUT_BUOYANCY, {"slos": {"window": f"{window}s", "evictBelow": below}})
-    for below in THRESHOLDS
-    for window in WINDOWS
+    soft_limit(window, below): _by_slack_alone(window, below) for below in THRESHOLDS for window in WINDOWS
 }
 SWEEP: Final = {f"{path}: {one}": _defaults(_setting(path, one)) for path, values in _SWEPT.items() for one in values}
 BALANCERS: Final = {
