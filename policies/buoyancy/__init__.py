@@ -7,7 +7,7 @@ The idea is from the paper "Beyond the Limits: Flexible and Congestion-Aware Clu
 * Relieve such a node by evicting the largest user of its busiest resource.
 
 The formulas are Bayplan's, and docs/design/load.md defines them. A missing reading must never count as zero. Read
-`node_scores.py` first: buoyancy is the lower of a node's headroom and its pods' slack.
+`node_scores.py` first: buoyancy is a node's headroom, which the preset `paper` caps at its pods' slack.
 
 * `saturation.py` puts every resource on one scale, and `contention.py` derives the headroom from that.
 * `cpu_waits.py` tells which pods wait for a CPU, and `leftovers.py` which usage would give way to a new pod.

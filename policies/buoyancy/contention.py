@@ -41,13 +41,6 @@ def contested(scores: Floats) -> NDArray[np.intp]:
     return np.where(np.isnan(peak), -1, first)
 
 
-def pod_buoyancy(slack: float | None, scores: Iterable[float]) -> float | None:
-    """Return a pod's buoyancy, `min(slack, 1 - max(scores))`, over the known terms; None if none is known."""
-    fresh = [1.0 - score for score in scores if math.isfinite(score)]
-    terms = fresh if slack is None or math.isnan(slack) else [*fresh, slack]
-    return min(terms, default=None)
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Trigger:
     """Debounce and hysteresis for a series of evaluations.

@@ -2,14 +2,15 @@
 
     headroom = 1 - the saturation of the node's busiest resource
     slack    = the lowest average SLO slack among the node's pods
-    buoyancy = min(headroom, slack)
+    buoyancy = headroom, or min(headroom, slack) if slack is included
 
 For example, a node with CPU at 0.7 and memory at 0.4 has a headroom of 0.3. If one of its pods has a slack of only 0.1,
-its buoyancy is 0.1. An unknown value is left out of the minimum, and never counts as zero.
+including it gives a buoyancy of 0.1. An unknown value is left out of the minimum, and never counts as zero.
+`Policy.included_slack` says where slack is included. Under the shipped preset that is nowhere: see `slo_cost.py`.
 
 A node has two buoyancies. The one for scoring uses every reading. The one for the filter can refuse a node, so it uses
-only verified readings, which are those whose age is known, and leaves out their doubt (see `saturation.py`). By default
-(`includeSlack: score`) the filter also ignores slack. Slack can refuse a node only with `includeSlack: filter`.
+only verified readings, which are those whose age is known, and leaves out their doubt (see `saturation.py`). Slack can
+refuse a node only with `includeSlack: filter`.
 
 "Score" has two meanings. A resource's score is its saturation, where high is bad: 1 means full. A node's score is its
 priority for kube-scheduler, from 0 to 4, where high is good.

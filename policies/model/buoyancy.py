@@ -45,7 +45,8 @@ class Buoyancy(Section):
     include_slack: Literal["off", "score", "filter"] = Field(
         default="score",  # a bad release must not get a node filtered out
         description="What happens to a node whose pods miss their `slos`: nothing (`off`), the extender ranks it "
-        "lower (`score`), or may also filter it out (`filter`).",
+        "lower (`score`), or may also filter it out (`filter`). While the rule `objectives` is on, `score` does "
+        "nothing: the extender ranks nodes by the load that their services tolerate.",
     )
     max_refused_nodes: Share = Field(
         default=0.5,

@@ -253,7 +253,7 @@ class Policy(Section):
 
     @property
     def included_slack(self) -> Literal["off", "score", "filter"]:
-        """`buoyancy.includeSlack` in force. Tolerances replace `score`, by which any miss keeps pods off its node."""
+        """`buoyancy.includeSlack` in force. The rule `objectives` replaces `score` by what services tolerate."""
         include = self.buoyancy.include_slack
         return "off" if include == "score" and self.protects_services else include
 

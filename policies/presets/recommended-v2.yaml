@@ -157,7 +157,7 @@ buoyancy:  # thresholds of spare capacity, which is 1 minus the load of the busi
   descheduleBelow: 0  # pods move off a node above 100% load: demand exceeds capacity
   descheduleAfter: 3m  # thirteen evaluations in a row; grows automatically, like staleAfter
   clearAbove: 0.05  # the node has recovered below 95% load
-  includeSlack: score  # SLO breaches lower a node's score, but never get it filtered out
+  includeSlack: score  # applies only if you turn off the rule objectives, which scores by what services tolerate
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest block of a preemption, and longest wait if maxRefusedNodes is 100%
 rules:  # besides soft-slo and buoyancy; see docs/reference/policy.md

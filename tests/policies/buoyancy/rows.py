@@ -21,8 +21,6 @@ class WorkloadRow:
     slacks: tuple[float | None, ...]
     average: float | None
     evicted_at: tuple[float, ...]
-    scores: tuple[float | None, ...]
-    buoyancy: float
     objective: float = 0.2
     more_is_better: bool = False
 
@@ -35,8 +33,6 @@ WORKLOADS: Final = (
         slacks=(0.4, 0.35, 0.3),
         average=0.35,
         evicted_at=(),
-        scores=(0.5, 0.2, 0.3),
-        buoyancy=0.35,
     ),
     WorkloadRow(
         name="W2",
@@ -45,8 +41,6 @@ WORKLOADS: Final = (
         slacks=(0.3, -0.3),
         average=-0.3,
         evicted_at=(0.0, -0.1, -0.2),
-        scores=(0.6, 0.1, 0.2),
-        buoyancy=-0.3,
     ),
     WorkloadRow(
         name="W3",
@@ -55,8 +49,6 @@ WORKLOADS: Final = (
         slacks=(-0.3, 0.1, 0.2),
         average=0.0,
         evicted_at=(),
-        scores=(0.75, 0.3, 0.4),
-        buoyancy=0.0,
     ),
     WorkloadRow(
         name="W4",
@@ -65,8 +57,6 @@ WORKLOADS: Final = (
         slacks=(-0.2, -0.15, -0.25),
         average=-0.2,
         evicted_at=(0.0, -0.1),
-        scores=(0.85, 0.4, 0.95),
-        buoyancy=-0.2,
     ),
     WorkloadRow(
         name="W5",
@@ -75,8 +65,6 @@ WORKLOADS: Final = (
         slacks=(0.2, -0.1, 1.0),
         average=11 / 30,
         evicted_at=(),
-        scores=(0.7, None, 0.2),
-        buoyancy=0.3,
         objective=1000.0,
         more_is_better=True,
     ),
@@ -87,8 +75,6 @@ WORKLOADS: Final = (
         slacks=(0.5, None, 0.3),
         average=None,
         evicted_at=(),
-        scores=(0.4, 0.25, NAN),
-        buoyancy=0.6,
     ),
 )
 

@@ -21,7 +21,6 @@ from policies.buoyancy.contention import (
     headroom,
     in_trouble,
     largest_score,
-    pod_buoyancy,
     without_departed,
 )
 from policies.buoyancy.saturation import Saturation, compute_saturation
@@ -145,16 +144,6 @@ def test_contested_resource_has_the_largest_score(scores: Floats) -> None:
         assert (at == -1) == (known.size == 0)
         if known.size:
             assert scores[at, column] == pytest.approx(known.max(), abs=2e-9)
-
-
-@pytest.mark.parametrize(
-    ("slack", "scores", "buoyancy"),
-    [(0.2, (0.5, 0.9), 0.1), (-0.3, (0.5,), -0.3), (None, (0.5, NAN), 0.5), (NAN, (), None), (0.4, (math.inf,), 0.4)],
-)
-def test_pod_buoyancy_drops_what_is_absent(
-    slack: float | None, scores: tuple[float, ...], buoyancy: float | None
-) -> None:
-    assert pod_buoyancy(slack, scores) == (None if buoyancy is None else pytest.approx(buoyancy))
 
 
 VALUES = st.lists(st.floats(-1, 1) | st.just(NAN), max_size=15)

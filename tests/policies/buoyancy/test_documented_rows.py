@@ -22,7 +22,6 @@ def test_the_page_has_examples():
 def cells_of(row):
     return [
         ", ".join(shown(score) for score in row.scores),
-        "none" if row.slack is None else shown(row.slack),
         "unknown" if row.buoyancy is None else shown(row.buoyancy),
         "filtered out" if row.refused else "passes",
         row.contested or "nothing",
@@ -33,4 +32,4 @@ def cells_of(row):
 def test_node_rows(line):
     cells = [cell.strip() for cell in line.split("|")]
 
-    assert cells in [cells_of(row) for row in NODES if row.include != "filter"]
+    assert cells in [cells_of(row) for row in NODES if row.include == "off"]

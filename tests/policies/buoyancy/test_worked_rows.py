@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from policies.buoyancy.assumed_load import LoadChange, SampleWindow, assumed_node_load
-from policies.buoyancy.contention import Trigger, detect_contention, pod_buoyancy
+from policies.buoyancy.contention import Trigger, detect_contention
 from policies.buoyancy.move_effects import MoveScores, move_effect
 from policies.buoyancy.node_scores import NodeSlacks, neutral_score, score_nodes
 from policies.buoyancy.saturation import Anchors, compute_saturation, gated, normalise
@@ -69,13 +69,6 @@ def test_eviction_by_soft_limit(row: WorkloadRow, threshold: float) -> None:
     verdicts = evaluate_soft_limit(samples, limit_of(row, threshold=threshold))
 
     assert bool(verdicts.breaching[0]) is (threshold in row.evicted_at)
-
-
-@pytest.mark.parametrize("row", named(WORKLOADS))
-def test_pod_buoyancy(row: WorkloadRow) -> None:
-    scores = [math.nan if score is None else score for score in row.scores]
-
-    assert pod_buoyancy(row.average, scores) == close(row.buoyancy)
 
 
 def standing_of(row: NodeRow) -> tuple[Confidence, float | None, bool, int]:
