@@ -16,8 +16,9 @@ from evaluation.contention.model import MACHINE, InterferenceModel, LoadedServic
 from evaluation.contention.variants import PolicyVariant
 from evaluation.experiments import Figures
 from policies.values.plans import PlanPhase
-from simulator.cluster import SimulatedCluster, deployment, node
-from simulator.controllers.workloads import REPLICA_SETS
+from policies.values.pods import LATENCY
+from simulator.cluster import SimulatedCluster, deployment, node, service
+from simulator.controllers.workloads import DEPLOYMENTS, REPLICA_SETS
 from simulator.kube.objects import Raw
 from simulator.kube.store import Key, key_of
 from simulator.kube.writes import PODS, DeleteOptions
@@ -94,7 +95,7 @@ class ScenarioPlayback:
             self._arrived.clear()
             cluster.clock.advance(_WARM_UP)
             if (policy := self._variant.policy()) is not None:
-                cluster.install(policy)
+                cluster.install(policy, drained=False)
             self._set_timers()
             fine = min(tick, _PLAN_TICK) if self._variant.plans else tick
             # The last tick is left out: a cycle at its end would belong to the next window of the limits.
@@ -128,13 +129,10 @@ class ScenarioPlayback:
     def _arrive(self) -> None:
         number, workload = len(self._model.workloads), LoadedService.draw(self._draws.random)
         namespace, name = f"team-{number % _NAMESPACES}", f"{workload.service.name}-{number}"
-        cores, spec = workload.service.cores, {"terminationGracePeriodSeconds": _GRACE}
-        self._model.workloads[name], self._cores[namespace, name] = workload, cores * self._replicas
-        raw = deployment(name, namespace=namespace, replicas=self._replicas, cores=cores, spec=spec)
-        self.cluster.server.put(raw | {"kind": "ReplicaSet"})
-        with self.cluster.server.writing() as writer:
-            uid = writer.require(REPLICA_SETS, (namespace, name))["metadata"]["uid"]
-            self._arrived.update(map(key_of, writer.store.owned(PODS, uid)))
+        self._model.workloads[name] = workload
+        self._cores[namespace, name] = workload.service.cores * self._replicas
+        self.cluster.server.put(*_manifests(name, namespace, cores=workload.service.cores, replicas=self._replicas))
+        self._arrived.update(key_of(pod) for pod in self._pending() if _app(pod) == name)
 
     def _fill(self) -> None:
         while sum(self._cores.values()) < self._scenario.requested * self._scenario.nodes * MACHINE.cores:
@@ -143,7 +141,7 @@ class ScenarioPlayback:
     def _turn_over(self) -> None:
         namespace, name = next(iter(self._cores))
         del self._cores[namespace, name]
-        self.cluster.server.remove("replicasets", name, namespace)
+        self.cluster.server.remove("deployments", name, namespace)
         self._fill()
 
     def _step(self) -> None:
@@ -171,7 +169,7 @@ class ScenarioPlayback:
 
     def _pin(self, app: str, destination: str) -> None:
         """Bind the newest pending pod of a workload, bypassing the scheduler."""
-        if pending := [key_of(pod) for pod in self._pending() if pod["metadata"]["labels"]["app"] == app]:
+        if pending := [key_of(pod) for pod in self._pending() if _app(pod) == app]:
             namespace, name = max(pending)
             self.cluster.server.bind(name, destination, namespace)
 
@@ -183,10 +181,12 @@ class ScenarioPlayback:
 
     def _discard(self, pod: Raw) -> None:
         self._discarded.add(key_of(pod))
-        owner = pod["metadata"]["namespace"], pod["metadata"]["labels"]["app"]
+        namespace = pod["metadata"]["namespace"]
+        owners = {DEPLOYMENTS: _app(pod), REPLICA_SETS: pod["metadata"]["ownerReferences"][0]["name"]}
         with self.cluster.server.writing() as writer:
-            replicas = writer.require(REPLICA_SETS, owner)["spec"]["replicas"]
-            writer.patch(REPLICA_SETS, owner, {"spec": {"replicas": replicas - 1}})
+            for kind, name in owners.items():
+                replicas = writer.require(kind, (namespace, name))["spec"]["replicas"]
+                writer.patch(kind, (namespace, name), {"spec": {"replicas": replicas - 1}})
             writer.delete(PODS, key_of(pod), DeleteOptions())
 
     # ------------------------------------------------------------------ measurements
@@ -249,6 +249,24 @@ class ScenarioPlayback:
             "plans": len(self._plans),
             "completed": [*self._plans.values()].count(PlanPhase.COMPLETED),
         }
+
+
+def _manifests(name: str, namespace: str, *, cores: int, replicas: int) -> tuple[Raw, Raw]:
+    """Return a Deployment with a readiness probe and an objective, and its Service."""
+    workload = deployment(
+        name,
+        namespace=namespace,
+        replicas=replicas,
+        cores=cores,
+        annotations={LATENCY: "p99 <= 1s"},  # the model's latency is a multiple of the objective
+        spec={"terminationGracePeriodSeconds": _GRACE},
+    )
+    workload["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 8080}}
+    return workload, service(name, namespace=namespace)
+
+
+def _app(pod: Raw) -> str:
+    return str(pod["metadata"]["labels"]["app"])
 
 
 def _was_tried(pod: Raw) -> bool:

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import cache, reduce
+from pathlib import Path
 from typing import Final
 
 import yaml
@@ -26,6 +27,14 @@ _COMMON: Final[Raw] = {
         "atMost": 1,
     },
 }
+_INSTALLED: Final[Raw] = {
+    "preset": "recommended-v2",
+    "enforce": ["*"],
+    "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
+}
+_RECIPE: Final = Path(__file__).parents[3] / "deploy/recipes/hardware-counters.yaml"
+_COUNTERS: Final[Raw] = yaml.safe_load(_RECIPE.read_text())["policy"]
+_NO_OBJECTIVES: Final[Raw] = {"objectives": {"namespaces": []}}
 # The first patch restores the defaults. As in the paper, a rule never backs off, and kube-scheduler chooses the node.
 _GUARDS: Final[tuple[Raw, ...]] = (
     {"buoyancy": None, "eviction": None, "steering": None},
@@ -37,6 +46,7 @@ _GUARDS: Final[tuple[Raw, ...]] = (
 class PolicyVariant:
     """The preset `paper` with merge patches (`slos` patches the one SLO), or another descheduler, or neither.
 
+    With `shipped`, the patches apply to `recommended-v2` instead.
     With `guarded`, Bayplan's default thresholds and safety checks replace the paper's.
     `patience` is how many seconds a pod may be pending where pods are discarded. With `pinned` the experiment binds
     each replacement to the destination that the descheduler checked, which Bayplan does not do.
@@ -44,6 +54,7 @@ class PolicyVariant:
 
     bayplan: bool = False
     guarded: bool = False
+    shipped: bool = False
     patches: tuple[Raw, ...] = ()
     balancer: LowNodeUtilization | None = None
     patience: float = 0.0
@@ -59,6 +70,8 @@ class PolicyVariant:
         """Return Bayplan's policy as YAML, None without Bayplan."""
         if not self.bayplan:
             return None
+        if self.shipped:
+            return yaml.safe_dump(reduce(merged, self.patches, _INSTALLED))
         guards = _GUARDS if self.guarded else ()
         raw = reduce(merged, (_COMMON, *guards, *self.patches), _preset())
         return yaml.safe_dump(raw | {"slos": [raw["slos"]] if "slos" in raw else []})
@@ -76,6 +89,10 @@ def _paper(*patches: Raw, patience: float = 0.0) -> PolicyVariant:
 
 def _defaults(*patches: Raw) -> PolicyVariant:
     return PolicyVariant(bayplan=True, guarded=True, patches=patches)
+
+
+def _shipped(*patches: Raw) -> PolicyVariant:
+    return PolicyVariant(bayplan=True, shipped=True, patches=patches)
 
 
 def soft_limit(window: int, threshold: float = 0.0) -> str:
@@ -137,6 +154,10 @@ VARIANTS: Final[Mapping[str, PolicyVariant]] = {
     # A plan needs pods that are still pending, so its control lets them wait as long.
     "both + waiting": _paper(patience=20),
     "both + waiting + plans": _paper(_PLANS, patience=20),
+    "shipped": _shipped(_NO_OBJECTIVES),
+    "shipped + objectives": _shipped(),
+    "shipped + counters": _shipped(_COUNTERS, _NO_OBJECTIVES),
+    "shipped + counters + objectives": _shipped(_COUNTERS),
     "defaults": _defaults(),
     "defaults + pinning": replace(_defaults(), pinned=True),
     "oracle": PolicyVariant(oracle=True),
