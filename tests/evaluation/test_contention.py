@@ -1,4 +1,4 @@
-"""The contention model, the restated LowNodeUtilization, and a sample of the committed runs of parts B and C."""
+"""The contention model, and a sample of the committed runs of the second paper's experiments."""
 
 from dataclasses import replace
 from statistics import fmean
@@ -6,11 +6,11 @@ from statistics import fmean
 import pytest
 
 from evaluation.contention import runs, tables
-from evaluation.contention.low_node_utilization import LowNodeUtilization
 from evaluation.contention.model import MACHINE, PATTERNS, SERVICES, InterferenceModel, LoadedService, sizing
 from evaluation.contention.scenarios import ScenarioPlayback, overload
-from evaluation.contention.variants import VARIANTS
+from evaluation.contention.variants import PROTECTING, VARIANTS
 from evaluation.experiments import ResultSet, as_stored, load
+from evaluation.intervals import paired
 
 EXPERIMENTS = {one.name: one for one in runs.EXPERIMENTS}
 
@@ -36,29 +36,7 @@ def test_only_neighbours_cause_violations(service):
 
 
 @pytest.mark.parametrize(
-    ("counts", "deviation", "victims"),
-    [
-        pytest.param((7, 2), False, ["0-0", "0-1"], id="down to the target"),
-        pytest.param((9, 3), False, [], id="no underutilized node"),
-        pytest.param((7, 9, 2), False, ["1-0", "1-1", "1-2"], id="fullest first, while there is room"),
-        pytest.param((9, 7, 5), True, ["0-0"], id="around the mean"),
-    ],
-)
-def test_low_node_utilization(counts, deviation, victims):
-    balancer = LowNodeUtilization(low=10, high=10, deviation=True) if deviation else LowNodeUtilization(low=20, high=50)
-    nodes = {str(node): {f"{node}-{pod}": 10 for pod in range(count)} for node, count in enumerate(counts)}
-
-    assert balancer.victims(nodes) == victims
-
-
-@pytest.mark.parametrize(
-    ("experiment", "variant"),
-    [
-        ("limits-1-windows", "window 0 s"),
-        ("limits-1-windows", "both"),
-        ("sensitivity", "defaults"),
-        ("balancers", "LowNodeUtilization by use ±10"),
-    ],
+    ("experiment", "variant"), [("overload-1", "window 0 s"), ("overload-1", "buoyancy"), ("room-8", PROTECTING)]
 )
 def test_a_run_gives_the_committed_figures(experiment, variant):
     committed = next(one for one in load(EXPERIMENTS[experiment]).where(variant=variant) if one.figures["evictions"])
@@ -93,7 +71,7 @@ def test_a_soft_limit_evicts_every_pod_that_misses_in_one_cycle(crowded, variant
     assert figures["evictions"] == 12
 
 
-@pytest.mark.parametrize(("variant", "admitted"), [("window 0 s", 0), ("window 60 s below -0.2", 0), ("stock", 100)])
+@pytest.mark.parametrize(("variant", "admitted"), [("window 0 s", 0), ("window 60 s", 0), ("stock", 100)])
 def test_a_soft_limit_admits_no_pod_beside_one_that_misses(crowded, variant, admitted):
     paused = replace(VARIANTS[variant], patches=(*VARIANTS[variant].patches, {"eviction": {"paused": True}}))
 
@@ -105,11 +83,26 @@ def test_a_failing_cycle_fails_the_run(monkeypatch):
     monkeypatch.setattr("descheduler.cycle.cycle.Cycle.run", lambda *_, **__: 1 / 0)
 
     with pytest.raises(RuntimeError, match="failed"):
-        ScenarioPlayback(replace(overload(1), seconds=10), VARIANTS["both"], 1).run()
+        ScenarioPlayback(replace(overload(1), seconds=10), VARIANTS["buoyancy"], 1).run()
 
 
 def test_tables_say_what_has_not_been_run():
     blocks = tables.blocks({name: ResultSet([], one.runs) for name, one in EXPERIMENTS.items()})
 
-    assert blocks["sensitivity"] == "Not run yet.\n"
-    assert "| over 93 | n/a |" in blocks["beside-paper"]
+    assert blocks["saved-on-one-node"] == blocks["stock-on-one-node"] == "n/a"
+
+
+@pytest.mark.parametrize("experiment", ["overload-8", "overload-100"])
+def test_the_shipped_preset_is_no_worse_than_stock_in_a_full_cluster(experiment):
+    results = load(EXPERIMENTS[experiment])
+
+    gain = paired(results.where(variant="shipped"), results.where(variant="stock"), "compliance")
+
+    assert gain.mean > 0 or not gain.excludes_zero
+
+
+@pytest.mark.parametrize("experiment", ["room-8", "room-100"])
+def test_with_counters_and_objectives_it_beats_stock_where_pods_have_room_to_move(experiment):
+    results = load(EXPERIMENTS[experiment])
+
+    assert paired(results.where(variant=PROTECTING), results.where(variant="stock"), "compliance").mean > 0

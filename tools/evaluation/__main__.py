@@ -12,7 +12,7 @@ import click
 from controlplane.incidents.collecting import IncidentError
 from evaluation import pages, preset_changes, runner
 from evaluation.autoscaled import runs as autoscaled
-from evaluation.contention import plots, runs, tables
+from evaluation.contention import runs, tables
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
 from evaluation.latency import runs as latency
 from evaluation.objectives import runs as objectives
@@ -27,7 +27,7 @@ STUDIES: Final[Sequence[pages.Study]] = (
     latency.STUDY,
     seating.STUDY,
     placement.STUDY,
-    pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
+    pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks),
     preset_changes.STUDY,
 )
 
@@ -52,7 +52,7 @@ def main(  # noqa: PLR0913  # one for each option
 ) -> None:
     """Run the experiments missing from tools/evaluation/results, then write the tables and plots of the manual.
 
-    NAMES are experiments or patterns such as 'limits-*'; --status --all lists them. Each run is saved at once, so
+    NAMES are experiments or patterns such as 'overload-*'; --status --all lists them. Each run is saved at once, so
     the command can be interrupted and resumed. To run an experiment again, delete its CSV file.
     """
     chosen = [experiment.first_seeds(seeds) for experiment in _choose(names, everything=everything)]

@@ -6,7 +6,7 @@ from typing import Final
 
 from evaluation import pages
 from evaluation.autoscaled.runs import ARMS, policy_of
-from evaluation.contention.variants import VARIANTS, soft_limit
+from evaluation.contention.variants import VARIANTS
 from evaluation.objectives import runs as objectives
 from evaluation.placement import runs as placement
 from evaluation.recorded import runs as recorded
@@ -17,9 +17,6 @@ from policies.model.loading import load
 from policies.model.policy import Policy
 from policies.model.presets import DEFAULT_PRESET
 from simulator.preset_changes import describe_changes
-
-# The other variants change one of these further, as their names say.
-_CONTENTION: Final = ("defaults", "both", "buoyancy", soft_limit(60))
 
 
 def changes() -> Iterator[tuple[str, str, list[str]]]:
@@ -38,10 +35,14 @@ def _policies() -> Iterator[tuple[str, str, Policy]]:
     for layout in ("extender", "webhook"):
         yield f"waiting pods, {layout}", seating.PRESET, load(seating.policy_of(layout), file=layout).policy
     unchanged = placement.policy_of("scheduling-failure", placement.VARIANTS[placement.PRESET])
-    yield "A: the last column", placement.PRESET, load(unchanged, file="A").policy
-    for label in _CONTENTION:
-        variant = VARIANTS[label]
-        yield f"B and C: {label}", "paper", load(str(variant.policy()), file=label).policy
+    yield "first paper, as shipped", placement.PRESET, load(unchanged, file="A").policy
+    for label, variant in VARIANTS.items():
+        if (text := variant.policy()) is not None:
+            yield (
+                f"second paper: {label}",
+                DEFAULT_PRESET if variant.shipped else "paper",
+                load(text, file=label).policy,
+            )
 
 
 def _blocks(_results: pages.ResultsByName) -> Mapping[str, str]:

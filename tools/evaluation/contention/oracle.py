@@ -1,4 +1,4 @@
-"""A descheduler that knows the contention model and the future load: it shows what a few moves could gain."""
+"""A descheduler that knows the contention model and the future load: it shows what single moves could gain."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -6,7 +6,7 @@ from typing import Final
 from evaluation.contention.model import MACHINE, InterferenceModel
 from simulator.prometheus import RunningPod
 
-INTERVAL: Final = 60.0  # one move a minute is the default limit for a cluster
+INTERVAL: Final = 20.0  # seconds; three times as many moves as the default limit for a cluster allows
 _AHEAD: Final = range(30, 330, 50)  # seconds
 _SOURCES: Final = 3
 

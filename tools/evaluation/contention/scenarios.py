@@ -1,4 +1,4 @@
-"""Plays the scenarios of parts B and C on the simulated cluster and measures the model's true values.
+"""Plays the second paper's scenarios on the simulated cluster and measures the model's true values.
 
 Workloads and their arrivals depend on the seed alone, so runs of different policies are paired.
 """
@@ -8,10 +8,10 @@ import statistics
 from collections import defaultdict
 from contextlib import closing
 from dataclasses import dataclass
-from functools import partial
 from typing import Final
 
-from evaluation.contention import low_node_utilization, oracle
+from controlplane.objects import eviction
+from evaluation.contention import oracle
 from evaluation.contention.model import MACHINE, InterferenceModel, LoadedService
 from evaluation.contention.variants import PolicyVariant
 from evaluation.experiments import Figures
@@ -24,7 +24,6 @@ from simulator.kube.store import Key, key_of
 from simulator.kube.writes import PODS, DeleteOptions
 from simulator.prometheus import RunningPod, contentions, running
 from simulator.services import SolvePace
-from sources.kube.custom_resources import decode_record
 
 TICK: Final = 5.0
 """Seconds between steps of the scheduler and the watches. The simulator's 0.25 s cost up to twice as much."""
@@ -41,32 +40,25 @@ _PACE: Final = SolvePace(seconds=1.0, effort=0.02, resident=False)
 class ContentionScenario:
     """A cluster that kube-scheduler fills to `requested` (a share of its CPU) before the policy starts.
 
-    If it `discards`, one pod for each node arrives every `gap` seconds and is dropped if no node takes it. Otherwise
-    the oldest workload ends every `gap` seconds, new ones restore `requested`, and pods wait for a node.
-    Means leave out the first `settling` seconds.
+    With a `gap`, one pod for each node arrives every so many seconds, and is dropped if no node takes it. Otherwise
+    only the load changes, and pods wait for a node. Means leave out the first `settling` seconds.
     """
 
     nodes: int
     requested: float
-    discards: bool
-    gap: float
+    gap: float | None
     seconds: float
     settling: float
 
 
 def overload(nodes: int) -> ContentionScenario:
     """Return the paper's experiment: more pods arrive than fit."""
-    return ContentionScenario(nodes=nodes, requested=0.6, discards=True, gap=60, seconds=600, settling=240)
+    return ContentionScenario(nodes=nodes, requested=0.6, gap=60, seconds=600, settling=240)
 
 
-def turnover(nodes: int) -> ContentionScenario:
-    """Return a cluster with room for all its pods, of which about a third is replaced during the run."""
-    return ContentionScenario(nodes=nodes, requested=0.75, discards=False, gap=1200 / nodes, seconds=600, settling=180)
-
-
-def steady(nodes: int) -> ContentionScenario:
-    """Return a cluster so full that single moves often have no destination; only load changes."""
-    return ContentionScenario(nodes=nodes, requested=0.85, discards=False, gap=600, seconds=600, settling=180)
+def with_room(nodes: int) -> ContentionScenario:
+    """Return a cluster in which a new pod can start before the old one leaves."""
+    return ContentionScenario(nodes=nodes, requested=0.7, gap=None, seconds=1500, settling=600)
 
 
 class ScenarioPlayback:
@@ -74,14 +66,11 @@ class ScenarioPlayback:
 
     def __init__(self, scenario: ContentionScenario, variant: PolicyVariant, seed: int) -> None:
         self._scenario, self._variant = scenario, variant
-        self._draws, self._ties = random.Random(seed), random.Random(f"ties {seed}")  # noqa: S311  # repeatable
+        self._draws = random.Random(seed)  # noqa: S311  # repeatable
         self._model = InterferenceModel()
         self._replicas = 1 if scenario.nodes == 1 else _REPLICAS
-        self._cores: dict[Key, int] = {}  # requested by each workload, oldest first
-        self._pending_since: dict[Key, float] = {}
         self._arrived: set[Key] = set()
         self._discarded: set[Key] = set()
-        self._pinned: set[str] = set()
         self._plans: dict[Key, PlanPhase] = {}
         self._samples: dict[str, list[float]] = defaultdict(list)
         self.cluster = SimulatedCluster(seed=seed, machine=MACHINE, loads=self._model, solve_pace=_PACE)
@@ -97,7 +86,7 @@ class ScenarioPlayback:
             if (policy := self._variant.policy()) is not None:
                 cluster.install(policy, drained=False)
             self._set_timers()
-            fine = min(tick, _PLAN_TICK) if self._variant.plans else tick
+            fine = min(tick, _PLAN_TICK) if self._variant.shipped else tick
             # The last tick is left out: a cycle at its end would belong to the next window of the limits.
             for at in range(round((self._scenario.seconds - TICK) / fine)):
                 if at * fine % tick == 0 or self._plan_is_open():
@@ -110,15 +99,13 @@ class ScenarioPlayback:
 
     def _set_timers(self) -> None:
         scenario, after = self._scenario, self.cluster.clock.call_after
-        gap = scenario.gap * self._replicas / scenario.nodes if scenario.discards else scenario.gap
-        for moment in self._every(gap, first=gap):
-            after(moment, self._arrive if scenario.discards else self._turn_over)
+        if scenario.gap is not None:
+            gap = scenario.gap * self._replicas / scenario.nodes
+            for moment in self._every(gap, first=gap):
+                after(moment, self._arrive)
         # Samples coincide with scrapes: about halfway between the start of a breach and the earliest end of its pod.
         for moment in self._every(_SAMPLE_EVERY, first=scenario.settling + -_WARM_UP % _SAMPLE_EVERY):
             after(moment, self._sample)
-        if self._variant.balancer is not None:
-            for moment in self._every(low_node_utilization.INTERVAL, first=0):
-                after(moment, partial(self._variant.balancer.balance, self.cluster, self._ties))
         if self._variant.oracle:
             for moment in self._every(oracle.INTERVAL, first=TICK):
                 after(moment, self._move_by_oracle)
@@ -130,48 +117,33 @@ class ScenarioPlayback:
         number, workload = len(self._model.workloads), LoadedService.draw(self._draws.random)
         namespace, name = f"team-{number % _NAMESPACES}", f"{workload.service.name}-{number}"
         self._model.workloads[name] = workload
-        self._cores[namespace, name] = workload.service.cores * self._replicas
         self.cluster.server.put(*_manifests(name, namespace, cores=workload.service.cores, replicas=self._replicas))
         self._arrived.update(key_of(pod) for pod in self._pending() if _app(pod) == name)
 
     def _fill(self) -> None:
-        while sum(self._cores.values()) < self._scenario.requested * self._scenario.nodes * MACHINE.cores:
+        cores = self._scenario.requested * self._scenario.nodes * MACHINE.cores
+        while self._replicas * sum(workload.service.cores for workload in self._model.workloads.values()) < cores:
             self._arrive()
-
-    def _turn_over(self) -> None:
-        namespace, name = next(iter(self._cores))
-        del self._cores[namespace, name]
-        self.cluster.server.remove("deployments", name, namespace)
-        self._fill()
 
     def _step(self) -> None:
         if self._scenario.nodes == 1:  # as in the paper, an evicted pod does not come back to the one node
             for pod in self._pending():
                 if key_of(pod) not in self._arrived:
                     self._discard(pod)
-        if self._variant.pinned:
-            for record in map(decode_record, self.cluster.server.peek("evictionrecords")):
-                if record.destination and record.counts and record.name not in self._pinned:
-                    self._pinned.add(record.name)
-                    self._pin(record.pod.rpartition("/")[2].rpartition("-")[0], record.destination)
         self.cluster.step()
-        if self._scenario.discards and not self._plan_is_open():
-            now = self.cluster.clock.monotonic()
+        if self._scenario.gap is not None and not self._plan_is_open():
             for pod in filter(_was_tried, self._pending()):
-                if now - self._pending_since.setdefault(key_of(pod), now) >= self._variant.patience:
-                    self._discard(pod)
+                self._discard(pod)
 
     def _move_by_oracle(self) -> None:
+        """Evict a pod, and bind its replacement without the scheduler."""
         if move := oracle.best_move(self._running(), self._model, self.cluster.clock.now()):
             pod, destination = move
-            low_node_utilization.evict_pod(self.cluster, pod.name)
-            self._pin(pod.app, destination)
-
-    def _pin(self, app: str, destination: str) -> None:
-        """Bind the newest pending pod of a workload, bypassing the scheduler."""
-        if pending := [key_of(pod) for pod in self._pending() if _app(pod) == app]:
-            namespace, name = max(pending)
-            self.cluster.server.bind(name, destination, namespace)
+            namespace, name = pod.name.split("/")
+            path = f"/api/v1/namespaces/{namespace}/pods/{name}/eviction"
+            self.cluster.server.request("POST", path, body=eviction(name, namespace))
+            _, replacement = max(key_of(pending) for pending in self._pending() if _app(pending) == pod.app)
+            self.cluster.server.bind(replacement, destination, namespace)
 
     def _running(self) -> list[RunningPod]:
         return [pod for pod in running(self.cluster.server.peek("pods")) if pod.app in self._model.workloads]
@@ -198,7 +170,7 @@ class ScenarioPlayback:
         excess = [one.latency - 1 for one in demands if one.latency is not None]
         shares = [100 * self._model.workloads[pod.app].service.cores / MACHINE.cores / nodes for pod in pods]
         # Where no pod may be dropped, one without a node misses its objective too.
-        waiting = 0 if self._scenario.discards else len(self._pending())
+        waiting = 0 if self._scenario.gap is not None else len(self._pending())
         samples["compliance"] += [100.0 * (over <= 0) for over in excess] + [0.0] * waiting
         samples["violation"] += [over for over in excess if over > 0]
         samples["pending"].append(waiting)
@@ -232,20 +204,13 @@ class ScenarioPlayback:
             if seen != {"done"}:
                 raise RuntimeError(f"expected every descheduler cycle to end as done, got {sorted(seen)}")
 
-    def _on_destination(self) -> float | None:
-        """Return the percentage of replacements that were bound to the destination that the descheduler had checked."""
-        records = map(decode_record, self.cluster.server.peek("evictionrecords"))
-        landed = [one for one in records if one.destination and one.verification.node]
-        return 100 * statistics.fmean(one.destination == one.verification.node for one in landed) if landed else None
-
     def _figures(self) -> Figures:
         admitted = self._arrived - self._discarded - set(map(key_of, self._pending()))
         return {
-            "admitted": 100 * len(admitted) / len(self._arrived) if self._scenario.discards else None,
+            "admitted": 100 * len(admitted) / len(self._arrived) if self._scenario.gap is not None else None,
             **{name: statistics.fmean(values) if values else None for name, values in self._samples.items()},
             "median_violation": statistics.median(self._samples["violation"]) if self._samples["violation"] else None,
             "evictions": len(self.cluster.server.calls.of("create", "pods/eviction")),
-            "on_destination": self._on_destination(),
             "plans": len(self._plans),
             "completed": [*self._plans.values()].count(PlanPhase.COMPLETED),
         }
