@@ -113,7 +113,7 @@ def write(studies: Sequence[Study], results: ResultsByName, folder: Path = FOLDE
         page.write_text(text, encoding="utf-8")
     for study in studies:
         if study.draw is not None:
-            study.draw(results, folder)
+            study.draw(results, TABLES.parent)
 
 
 def _runs(results: ResultsByName) -> str:

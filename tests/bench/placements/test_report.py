@@ -17,10 +17,9 @@ PUBLISHED = sheets.read(report._DATA)
 def run(tmp_path, monkeypatch):
     """Runs the command on a copy of the data; the row `real` yields one result."""
     monkeypatch.setattr(report, "_DATA", shutil.copy(report._DATA, tmp_path / "data.json"))
-    for name, parts in (("_PAGE", tables.brief(PUBLISHED)), ("_DETAILS", tables.detailed(PUBLISHED))):
-        copy = tmp_path / f"{name}.md"
-        copy.write_text(pages.fill(getattr(report, name).read_text(), dict.fromkeys(parts, "not written")))
-        monkeypatch.setattr(report, name, copy)
+    copy = tmp_path / "page.md"
+    copy.write_text(pages.fill(report._DETAILS.read_text(), dict.fromkeys(tables.detailed(PUBLISHED), "not written")))
+    monkeypatch.setattr(report, "_DETAILS", copy)
     monkeypatch.setattr(report, "time_model_build", lambda: 1.0)
     monkeypatch.setattr(report, "machine_facts", lambda: {"machine": "another machine"})
 
@@ -42,8 +41,8 @@ def real(sheet):
 
 
 def pages_are_current():
-    parts_by_page = {report._PAGE: tables.brief(PUBLISHED), report._DETAILS: tables.detailed(PUBLISHED)}
-    return all(page.read_text() == pages.fill(page.read_text(), parts) for page, parts in parts_by_page.items())
+    text = report._DETAILS.read_text()
+    return text == pages.fill(text, tables.detailed(PUBLISHED))
 
 
 def test_published_page_is_generated_from_the_data_file():
@@ -85,7 +84,7 @@ def test_an_invalid_plan_is_published_as_no_gain():
 
 def test_quick_run_writes_nothing(run):
     assert run("real", "--quick") == PUBLISHED
-    assert "not written" in report._PAGE.read_text()
+    assert "not written" in report._DETAILS.read_text()
 
 
 def test_page_can_be_written_without_measuring(run):

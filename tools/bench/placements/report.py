@@ -1,4 +1,4 @@
-"""Run the solver benchmarks, and update their data file and the pages that show it."""
+"""Run the solver benchmarks, and update their data file and the page that shows it."""
 
 import argparse
 import time
@@ -15,7 +15,6 @@ from bench.placements.rows import consolidation, large, limits, machinery, price
 from bench.placements.rows.machinery import time_model_build
 from bench.results import BenchResult, machine_facts
 
-_PAGE: Final = pages.FOLDER / "papers.md"
 _DETAILS: Final = Path(__file__).with_name("README.md")
 _DATA: Final = pages.FOLDER / "benchmarks-placements.json"
 
@@ -45,13 +44,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     how = parser.add_mutually_exclusive_group()
     how.add_argument("--short", action="store_true", help="run Algorithm 8 on only two seeds (12 min instead of 25)")
     how.add_argument("--quick", action="store_true", help="run each configuration on one seed (about 4 min)")
-    how.add_argument("--page", action="store_true", help="only rewrite the pages from the data file")
+    how.add_argument("--page", action="store_true", help="only rewrite the page from the data file")
     parser.add_argument("--write", action="store_true", help="update the data file and page after a quick run too")
     given = parser.parse_args(arguments)
     if unknown := set(given.rows) - set(ROWS):
         parser.error(f"unknown benchmark {', '.join(sorted(unknown))}: expected one of {', '.join(ROWS)}")
     if given.page:
-        _write_pages()
+        _write_page()
         return 0
     began, before = time.monotonic(), results.load_average()
     scale = Scale.QUICK if given.quick else Scale.SHORT if given.short else Scale.FULL
@@ -69,15 +68,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
         answers = [(setup, outcome) for (name, _, setup), outcome in lab.outcomes.items() if name != "mixed"]
         measured = sheets.of_run(facts, found, answers)
         sheets.write(_DATA, sheets.merge(sheets.read(_DATA), measured, complete=not (given.quick or lab.skipped)))
-        _write_pages()
+        _write_page()
     return 0
 
 
-def _write_pages() -> None:
-    sheet = sheets.read(_DATA)
-    pages.update(_PAGE, tables.brief(sheet))
-    pages.update(_DETAILS, tables.detailed(sheet))
-    print(f"written to {_PAGE} and {_DETAILS}")
+def _write_page() -> None:
+    pages.update(_DETAILS, tables.detailed(sheets.read(_DATA)))
+    print(f"written to {_DETAILS}")
 
 
 def _told(row: str, lab: Lab) -> Iterator[BenchResult]:

@@ -43,18 +43,6 @@ _CONSOLIDATION: Final = (
 )
 
 
-def brief(sheet: Sheet) -> dict[str, str]:
-    """Return the generated parts of `docs/measurements/papers.md` by the names of their markers."""
-    sizes = ([row[0], *row[3:5]] for row in _sizes(sheet))
-    solvers = ([*row[:3], row[-1]] for row in _solvers(sheet))
-    return {
-        "sizes": markdown(["cluster", "pods placed", "disruptions per pod"], sizes),
-        "solvers": markdown(["cluster", "Pending", "Bayplan", "Algorithm 8, repaired"], solvers),
-        "prices": markdown(["cluster", "Pending", *_PRICES], _prices(sheet)),
-        "machines": "; ".join(dict.fromkeys(run["machine"].partition(", Linux")[0] for run in sheet.runs)),
-    }
-
-
 def detailed(sheet: Sheet) -> dict[str, str]:
     """Return the generated parts of this folder's README by the names of their markers."""
     sizes = ["cluster", "limits", "seeds", "pending pods placed", "disruptions per pod", "first plan within"]
@@ -66,6 +54,7 @@ def detailed(sheet: Sheet) -> dict[str, str]:
         ),
         "sizes": markdown(sizes, _sizes(sheet)),
         "solvers": markdown(["cluster", "pending", "Bayplan", *_BASELINES], _solvers(sheet)),
+        "prices": markdown(["cluster", "pending", *_PRICES], _prices(sheet)),
         "limits": markdown(["task", "Bayplan", "found within", "reference"], _cells(sheet, "limits")),
         "room": markdown(_ROOM, _cells(sheet, "room")),
         "consolidation": markdown(_CONSOLIDATION, _cells(sheet, "consolidation")),

@@ -129,8 +129,6 @@ _SUMMARY: Final[_Columns] = {
     **_COST,
 }
 _BRIEF: Final = {
-    "usage gained, points": "usage gained, points",
-    "in the paper": "the same in the paper",
     "mean latency, s": "mean wait, s",
     "pods that never ran": "pods that never ran",
     "evictions by plans": "evictions by plans",
@@ -220,6 +218,10 @@ def _optional(results: ResultsByName, default: ResultSet) -> str:
     return table(["trigger", "variant", "traces", *_SAMPLE], rows) if rows else "Neither has been run.\n"
 
 
+def _usage_gained(runs: PairedRuns) -> str:
+    return f"{runs.difference('usage', scale=100).mean:+.1f}" if runs else "n/a"
+
+
 def blocks(results: ResultsByName) -> dict[str, str]:
     """Return the tables by the names of their markers."""
     matrix, pooled = _matrix(results), [*product(NODES, PRIORITIES)]
@@ -227,15 +229,17 @@ def blocks(results: ResultsByName) -> dict[str, str]:
     base = _on_traces_of(variants, results["placement-periodic"])
     preset = results["placement-preset"]
     lifted = ResultSet(_on_traces_of(preset, results["placement-scheduling-failure"]))
+    shipped = f"`{PRESET}`, on that sample"
     columns = matrix | {
         "the same, on a sample": PairedRuns.of(lifted, default),
-        f"`{PRESET}`, on that sample": PairedRuns.of(preset, default),
+        shipped: PairedRuns.of(preset, default),
     }
     rows = zip(_SUMMARY, *(_row(runs, _SUMMARY) for runs in columns.values()), strict=True)
     summary = table(["", *columns], rows)
     return {
         "placement-summary": summary,
-        "placement-brief": excerpt(summary, rows=_BRIEF, columns={trigger: f"`{trigger}`" for trigger in TRIGGERS}),
+        "placement-shipped": excerpt(summary, rows=_BRIEF, columns={shipped: "as shipped"}),
+        "usage-gained": _usage_gained(columns[shipped]),
         "placement-cells": _by_cell(matrix, CELLS, _BY_CELL),
         "placement-losses": _losses(matrix),
         "placement-prices": _prices(results["placement-price"], results["placement-scheduling-failure"], default),
