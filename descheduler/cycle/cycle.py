@@ -229,7 +229,7 @@ class Cycle:
 
     def _complete_snapshot(self, cluster: Cluster, policy: Policy) -> Cluster:
         """Add what takes requests of its own: the state of enrolment, and the scale of the pods' owners."""
-        if uses_enrolment(cluster, policy):
+        if self.enrolment.was_on or uses_enrolment(cluster, policy):
             cluster = self.enrolment.add_to(cluster, policy)
         return self._scales.add_to(cluster, policy)
 

@@ -32,7 +32,8 @@ _STEP_SECONDS: Final = 0.25
 class EnrolmentController:
     """Turns enrolment on or off in each cycle, according to the policy and the second scheduler's health.
 
-    Only the leader writes. `wait` sleeps, and returns True if the process is stopping.
+    Only the leader writes. `wait` sleeps, and returns True if the process is stopping. `was_on` says that
+    enrolment was on when it was last read or written, so that a policy without it still has to turn it off.
     """
 
     api: KubeApi
@@ -40,6 +41,7 @@ class EnrolmentController:
     clock: Clock
     leads: Callable[[], bool]
     wait: Callable[[float], bool]
+    was_on: bool = field(default=False, init=False)
     _logged: str = field(default="", init=False)
 
     def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
@@ -67,6 +69,7 @@ class EnrolmentController:
 
     def _update(self, policy: Policy | None, listed: list[str]) -> Enrolment | None:
         stored = kube.read_enrolment(self.api, self.namespace)
+        self.was_on = stored.value.admits
         if not stored.metadata and not (policy and policy.enrols):
             return None
         live = kube.scheduler_is_live(self.api, self.namespace, now=self.clock.now())
@@ -81,6 +84,7 @@ class EnrolmentController:
             trouble = self._probe(covered, patient=switched)
             wanted = replace(wanted, working=not trouble, message=trouble)
         kube.write_enrolment(self.api, self.namespace, stored, wanted)
+        self.was_on = wanted.admits
         if not live:
             self._recreate(just_switched=switched)
         return wanted
