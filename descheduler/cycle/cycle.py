@@ -291,8 +291,7 @@ class Cycle:
             self._serve_plans(run.choice, run.state, run.loaded, at=run.began)
 
     def _serve_plans(self, choice: Choice, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
-        if state.policy.keeps_planner_ready or choice.swaps or self._deps.gate.plan or self.shared.shares:
-            self._requester.serve(choice.outcomes, choice.swaps, state, loaded, at=at)
+        self._requester.serve(choice.outcomes, choice.swaps, state, loaded, at=at)
 
     def _find_avoided_nodes(self, run: _Run) -> None:
         """Find the nodes on which services are known to miss, so that the webhook can keep their new pods away."""
@@ -335,7 +334,7 @@ class Cycle:
     def _remember_stuck_nodes(self, run: _Run) -> None:
         """Note the nodes from which no pod could move, so that the next cycles can pass over them."""
         if self._stuck is not None:
-            swapping_nodes = (swap.leaving.node for swap in run.choice.swaps)
+            swapping_nodes = [swap.leaving.node for swap in run.choice.swaps]
             self._stuck.note(run.choice.outcomes + run.unlisted_outcomes, run.state, swapping=swapping_nodes)
 
     def _await_surges(self, run: _Run, surge_wait: float) -> None:

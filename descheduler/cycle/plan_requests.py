@@ -1,9 +1,8 @@
 """Asks the planner for what single moves cannot do: swaps, and room for pods that lack a destination."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Final
 
 from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
@@ -11,20 +10,19 @@ from descheduler.cycle.shared_signals import SharedSignals
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements, without_destination
 from descheduler.plans.measurements import Confirmation
+from descheduler.plans.pacing import SearchPace
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
+from policies.eviction.steering import why_plans_would_miss
 from policies.eviction.swaps import Swap, turn_at
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.plans.purposes.base import Exchange, RelieveNodes
 from policies.rules.registry import rules_for
 from policies.rules.unchanged_load import OLDEST_CONFIRMED, LoadSinceDecision
-from policies.values.evictions import Outcome, Victim
+from policies.values.evictions import Outcome, Proposal, Victim
+from policies.values.resources import CPU
 from policies.values.signals import Grid
-
-# The pods that lack a destination, by the name of their rule. Each tuple has the UIDs of one node's pods.
-type _StuckPods = dict[str, list[tuple[str, ...]]]
-# The rules that set no limits of their own share one relief plan. This stands in for their names.
-_RULES_WITHOUT_LIMITS: Final = ""
 
 
 class PlanRequester:
@@ -37,6 +35,7 @@ class PlanRequester:
         self._violations = {
             observed: ViolationRequests(partial(self._ask, observed=observed)) for observed in (False, True)
         }
+        self._paces = {observed: SearchPace() for observed in (False, True)}
 
     def serve(
         self,
@@ -53,13 +52,21 @@ class PlanRequester:
         """
         policy = state.policy
         observed = state.for_unlisted
-        stuck = _stuck_pods(outcomes, swaps, policy) if policy.plan.relief and state.analysis is not None else {}
+        swapped = {swap.leaving.node for swap in swaps}
+        stuck = self._due_for_relief(
+            [outcome for outcome in outcomes if outcome.proposal.node not in swapped], state, loaded, at=at
+        )
         if observed and not (swaps or stuck or policy.plan.violations):
             return
-        planner_needs_load = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
+        planner_needs_load = bool(policy.keeps_planner_ready or swaps or stuck or self._deps.gate.plan)
         swaps, confirmation = self._confirm(swaps, state, loaded, at=at)
         scored_state, workload_use = self._shared.end_cycle(
-            replace(state, for_unlisted=False), loaded, at=at, wanted=planner_needs_load, confirmation=confirmation
+            replace(state, for_unlisted=False),
+            loaded,
+            at=at,
+            wanted=planner_needs_load,
+            confirmation=confirmation,
+            for_solve=bool(stuck),
         )
         if swaps:
             self._request_swap(swaps, state, confirmation, at=at)
@@ -81,7 +88,7 @@ class PlanRequester:
 
     def _request_relief(
         self,
-        stuck: _StuckPods,
+        stuck: Sequence[Outcome],
         state: CycleState,
         workload_use: Mapping[str, Grid],
         loaded: LoadedPolicy,
@@ -90,16 +97,46 @@ class PlanRequester:
         observed: bool,
     ) -> None:
         """Ask for a plan that makes room for the pods that lack a destination."""
-        # A plan keeps to the limits of one rule, so the rules take turns.
-        rules = list(stuck)
-        rule = rules[turn_at(at, state.policy) % len(rules)]
         pod_use = self._signals.additive_use(state, loaded)
         # Without measurements, the planner would assume that each pod uses what it requests. It could then overload
         # another node, so no plan is asked for.
         if not self._signals.was_read(pod_use, state, loaded):
             return
         measured = collect_measurements(state, pods=pod_use, workloads=workload_use)
-        self._ask(relief_request(stuck[rule], measured, at=at, rule=rule), observed=observed)
+        # A plan keeps to the limits of one rule, and exchanges pods on one node. So the nodes take turns.
+        policy = state.policy
+        proposal = stuck[turn_at(at, policy) % len(stuck)].proposal
+        rule = _limiting_rule(proposal, policy)
+        alike = (outcome for outcome in stuck if _limiting_rule(outcome.proposal, policy) == rule)
+        purpose = RelieveNodes(rule, _exchange(proposal))
+        request = relief_request([*map(without_destination, alike)], measured, at=at, purpose=purpose)
+        self._ask(request, observed=observed)
+
+    def _due_for_relief(
+        self, outcomes: Sequence[Outcome], state: CycleState, loaded: LoadedPolicy, *, at: float
+    ) -> list[Outcome]:
+        """Return the outcomes whose pods lack a destination. Searches for the same pods grow rarer."""
+        policy = state.policy
+        if not policy.plan.relief or state.analysis is None:
+            return []
+        urgent = (outcome for outcome in outcomes if _is_for_overload(outcome.proposal, policy))
+        stuck = [*filter(without_destination, urgent)]
+        if not stuck or why_plans_would_miss(state.context(own_namespace=self._deps.own_namespace)):
+            return []
+        if self._paces[state.for_unlisted].policy_hash != loaded.hash:
+            self._paces[state.for_unlisted] = SearchPace(loaded.hash)
+        pace = self._paces[state.for_unlisted]
+        running = self._deps.gate.running
+        needs_confirming = running is not None and running[1].expires
+        if needs_confirming or not policy.skips_stuck_nodes:
+            pace.forget()
+            return stuck
+        pods = {uid for outcome in stuck for uid in without_destination(outcome)}
+        if not pace.is_due(pods, now=at):
+            return []
+        pace.begin(pods, now=at)
+        pace.note_no_move(began=at, now=at, observed=True)  # so that pending pods have a minute for their searches
+        return stuck
 
     def _confirm(
         self, swaps: tuple[Swap, ...], state: CycleState, loaded: LoadedPolicy, *, at: float
@@ -127,15 +164,19 @@ class PlanRequester:
         self._deps.ask(replace(request, observed=True) if observed else request)
 
 
-def _stuck_pods(outcomes: tuple[Outcome, ...], swaps: tuple[Swap, ...], policy: Policy) -> _StuckPods:
-    """Return the candidates for relief plans, by the rule whose own limits apply, if it has any."""
-    swapped = {swap.leaving.node for swap in swaps}
-    stuck: _StuckPods = {}
-    for outcome in outcomes:
-        rule = outcome.proposal.rule
-        settings = policy.rules.get(outcome.proposal.rule)
-        for_load = not policy.serves_every_scheduler(rule)
-        if for_load and outcome.proposal.node not in swapped and (uids := without_destination(outcome)):
-            limiting_rule = rule if settings and settings.limits else _RULES_WITHOUT_LIMITS
-            stuck.setdefault(limiting_rule, []).append(uids)
-    return stuck
+def _is_for_overload(proposal: Proposal, policy: Policy) -> bool:
+    return not (policy.serves_every_scheduler(proposal.rule) or policy.urgency_of(proposal.rule).can_wait)
+
+
+def _limiting_rule(proposal: Proposal, policy: Policy) -> str:
+    """Return the proposal's rule if it has limits of its own. The other rules share one plan, and an empty name."""
+    settings = policy.rules.get(proposal.rule)
+    return proposal.rule if settings and settings.limits else ""
+
+
+def _exchange(proposal: Proposal) -> Exchange | None:
+    """Only a node that is short of CPU can bear one more pod until the larger one has left."""
+    overload = proposal.overload
+    if proposal.node is None or overload is None or overload.resource != CPU:
+        return None
+    return Exchange(proposal.node, excess=overload.gap / overload.leverage)

@@ -59,6 +59,7 @@ class SharedSignals:
         at: float,
         wanted: bool,
         confirmation: Confirmation | None = None,
+        for_solve: bool = False,
     ) -> tuple[CycleState, Mapping[str, Grid]]:
         """Call `tell_plans` if that is `wanted`, or else take back the load that no attempt needs."""
         shared = self.shares
@@ -67,13 +68,19 @@ class SharedSignals:
             self.deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
         if not wanted or state.analysis is None:
             return state, {}
-        return self.tell_plans(state, loaded, at=at, confirmation=confirmation)
+        return self.tell_plans(state, loaded, at=at, confirmation=confirmation, for_solve=for_solve)
 
     def tell_plans(
-        self, state: CycleState, loaded: LoadedPolicy, *, at: float, confirmation: Confirmation | None = None
+        self,
+        state: CycleState,
+        loaded: LoadedPolicy,
+        *,
+        at: float,
+        confirmation: Confirmation | None = None,
+        for_solve: bool = False,
     ) -> tuple[CycleState, Mapping[str, Grid]]:
         """Hand a state's load to the planner. Return the state with the nodes' scores, and the use of workloads."""
-        solves = state.policy.keeps_planner_ready or self._demanded
+        solves = state.policy.keeps_planner_ready or self._demanded or for_solve
         if self._demanded and state.analysis is not None:
             state = self.signals.add_use_history(state, loaded)
         workloads = self.signals.workload_use(state, loaded) if solves or not state.standings else {}

@@ -528,7 +528,7 @@ def without_destination(outcome: Outcome) -> tuple[str, ...]:
     lacking = (
         candidate
         for candidate, refusal in outcome.refused
-        if refusal.rail == NO_DESTINATION and not candidate.hypothetical
+        if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE} and not candidate.hypothetical
     )
     # A plan's records name no service, so its moves would escape the price and the bounds on cures.
     moves = (candidate for candidate in lacking if candidate.action is Action.MOVE and not candidate.for_services)

@@ -198,7 +198,7 @@ class PlanRun:
     def _new_guard(self, plan: Plan) -> PlanGuard:
         """Return the guard that tells a running plan when it must stop."""
         purpose = self.request.purpose
-        stops_when_stale = purpose.expires and not purpose.indivisible
+        stops_when_stale = purpose.expires and not purpose.is_indivisible(plan)
         fresh_until = good_until(self.request, self.loaded.policy) if stops_when_stale else math.inf
         return PlanGuard(
             self.deps,

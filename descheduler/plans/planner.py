@@ -130,7 +130,7 @@ class Planner:
 
     def _take_turn(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         result = self._check_and_serve(request, loaded, queue)
-        if not request.observed:
+        if not (request.observed or request.relief):
             result = self._explain_no_plan(result, queue)
         self._record_result(result, request)
         return result
@@ -319,7 +319,7 @@ class Planner:
         if result.plan is None:
             self.deps.metrics.skipped.labels(result.outcome).inc()
         _log_result(result)
-        if not (request.purpose.background or request.observed):
+        if not (request.purpose.background or request.observed or request.relief):
             self._no_plan.report(result, request)
 
     def _follow_up_on_unlisted_namespaces(

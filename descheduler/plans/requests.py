@@ -13,7 +13,7 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.node_bound_pods import tie_of
 from policies.plans.observed import observes_beside
-from policies.plans.purposes.base import PlanPurpose, RelieveNodes
+from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import PENDING_PODS, UNHELD_PODS, enabled_purposes, purpose_of
 from policies.values import cluster
 from policies.values.plans import RELIEF, RULE, UNHELD
@@ -230,15 +230,14 @@ class StopOnRequest:
 
 
 def relief_request(
-    candidates: Sequence[Sequence[str]], measured: LoadMeasurements, *, at: float, rule: str = ""
+    candidates: Sequence[Sequence[str]], measured: LoadMeasurements, *, at: float, purpose: PlanPurpose = PENDING_PODS
 ) -> PlanRequest:
     """Return a request to relieve nodes whose victims have no node to move to.
 
-    `candidates` has a list of pod UIDs for each node, with the best victim first. The limits of `rule` apply.
+    `candidates` has a list of pod UIDs for each node, with the best victim first.
     """
     most = max(map(len, candidates))
     first, *others = (frozenset(uids[min(turn, len(uids) - 1)] for uids in candidates) for turn in range(most))
-    purpose = RelieveNodes(rule)
     return PlanRequest(trigger=RELIEF, purpose=purpose, relief=first, otherwise=tuple(others), measured=measured, at=at)
 
 

@@ -413,7 +413,7 @@ class PlanService:
     def _close_idle_solver(self) -> None:
         setting = self._setting
         idle = self._solver is not None and setting.clock.monotonic() - self._solved_at > _SOLVER_IDLE
-        if idle and setting.policy().policy.plans_on_demand:
+        if idle and not setting.policy().policy.keeps_planner_ready:
             self.close()
 
     def _opened(self) -> Solver:

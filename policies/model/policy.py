@@ -175,12 +175,12 @@ class Policy(Section):
     @property
     def keeps_planner_ready(self) -> bool:
         """Whether every cycle measures load for plans, and a solver always runs."""
-        return self.plan.active and not self.plans_on_demand
+        return bool(self._plans_asked_for()) and not self.plans_on_demand
 
     @property
     def expects_rivals(self) -> bool:
         """Whether its only plans are made for a cluster in which other pods ignore reserved room."""
-        return self._plans_asked_for() == ["trigger"]
+        return self._plans_asked_for() in ([], ["trigger"])
 
     @property
     def consolidates(self) -> bool:
@@ -345,8 +345,9 @@ class Policy(Section):
                 yield Remark(at=("plan", key), message=message, about=(("steering", "by"), ("plan", key)))
 
     def _plans_asked_for(self) -> list[str]:
+        """Return the keys under `plan` that ask for plans. Not `relief`, whose requests bring all that they need."""
         plan = self.plan
-        asking = {"trigger": plan.makes_room, "relief": plan.relief, "violations": plan.violations}
+        asking = {"trigger": plan.makes_room, "violations": plan.violations}
         asking |= {"consolidation": plan.consolidation.enabled, "keepRoom": bool(plan.keep_room)}
         return [key for key, asks in asking.items() if asks]
 
@@ -512,8 +513,6 @@ class Policy(Section):
         if self.scope.pod_selector.compiled().requirements:
             message = f"scope.podSelector is not empty: pods that it does not match {end}"
             yield Remark(at=at, message=message, chosen=True)
-        if self.plan.relief and not self.signals.resources:
-            yield Remark(at=("plan", "relief"), message="has no effect without signals.resources: load is not measured")
 
 
 def scrape_interval(moments: Iterable[float]) -> float | None:

@@ -75,7 +75,7 @@ class PlanTargets:
         gone = self._leaving(self.due[:turn], step.target)
         freed = self._leaving(self.due[turn:], step.target)
         for record in (record for record in self._taken.values() if record.node == step.target):
-            if not (at_once and record.surging and not self._purpose.indivisible):
+            if not (at_once and record.surging and not self._purpose.is_indivisible(self._plan)):
                 still_runs = at_once and not has_left(record, self._context.cluster)
                 (freed if still_runs else gone).append(self._still_shown(record))
         if Nodes.CONGESTED in self._purpose.intent_of(step).ignores:

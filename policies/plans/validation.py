@@ -150,10 +150,10 @@ def validate_later_steps(
 def check_awaited_room(plan: Plan, node: str, context: EvictionContext, purpose: PlanPurpose) -> Refusal | None:
     """Refuse to make room on a node that the pod which waits for it may no longer go to.
 
-    Of the running pods, only the other half of a swap counts: its first half alone would overload a node.
+    Of the running pods, only the other half of an exchange counts: its first half alone would overload a node.
     """
     waiting = tuple(entry for entry in _waiting(plan, context.cluster) if entry.target == node)
-    if not waiting and not purpose.indivisible:
+    if not waiting and not purpose.is_indivisible(plan):
         return None
     targets = PlanTargets(plan, context, purpose)
     return targets.check_open(waiting) if waiting else targets.first_refusal(targets.due)

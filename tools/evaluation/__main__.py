@@ -19,6 +19,7 @@ from evaluation.objectives import runs as objectives
 from evaluation.placement import report as placement
 from evaluation.recorded import report as recorded
 from evaluation.seating import runs as seating
+from evaluation.stuck import runs as stuck
 
 STUDIES: Final[Sequence[pages.Study]] = (
     recorded.STUDY,
@@ -26,6 +27,7 @@ STUDIES: Final[Sequence[pages.Study]] = (
     autoscaled.STUDY,
     latency.STUDY,
     seating.STUDY,
+    stuck.STUDY,
     placement.STUDY,
     pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
     preset_changes.STUDY,

@@ -353,8 +353,8 @@ class DisruptionRunner:
         # part. So try again without waiting for them, unless all the plan's steps have been dropped meanwhile.
         if self._is_unheld and self._surges.open:
             return self._evict_with_retries(step) if self._watch.plan.entries else refusal
-        # A swap is only useful as a whole. Waiting would make its first half final, although this half has no target.
-        if refusal.word in _TARGET_UNUSABLE and self._watch.guard.purpose.indivisible:
+        # An exchange is only useful as a whole. Waiting would make its first half final, but this half has no target.
+        if refusal.word in _TARGET_UNUSABLE and self._watch.guard.is_indivisible:
             return refusal
         # Any other refusal may end once the earlier pods are gone, because they free capacity and quota.
         return self._await_surges() or self._await_victims() or self._evict_with_retries(step)

@@ -79,6 +79,11 @@ class PlanGuard:
     find_rival: Callable[..., str | None] = lambda *_, **__: None
 
     @property
+    def is_indivisible(self) -> bool:
+        """Whether half of the plan would do harm."""
+        return self.purpose.is_indivisible(self.plan)
+
+    @property
     def purpose(self) -> PlanPurpose:
         """What the plan is for."""
         return self.requested_for or purpose_of(self.plan.trigger)

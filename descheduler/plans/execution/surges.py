@@ -62,14 +62,14 @@ class PlanSurges:
     def advance(self, cluster: Cluster | None = None) -> StopReason | None:
         """Advance the surges if that is due. Return a stop reason if the plan must stop.
 
-        `cluster` has the plan's pods. A swap's other half is measured before the first half becomes final.
+        `cluster` has the plan's pods. An exchange's other half is measured before the first half becomes final.
         So is a worker, which may take a task while its replacement starts.
         """
         now = self._deps.clock.monotonic()
         if now - self._stepped_at < _STEP_EVERY:
             return None
         self._stepped_at = now
-        if cluster is not None and (self._guard.purpose.indivisible or self._moves_worker(cluster)):
+        if cluster is not None and (self._guard.is_indivisible or self._moves_worker(cluster)):
             self._load = self._deps.measure_plan(self._guard.plan, cluster)
         if (stop_reason := self._guard.check_process() or self._guard.check_not_halted()) is not None:
             return stop_reason
@@ -137,7 +137,7 @@ class PlanSurges:
 
         If the plan must stop, a temporary refusal is returned, and the plan's next poll undoes the surge.
         """
-        if self._guard.purpose.indivisible and (why := self._why_wait(candidate.pod.uid)) is not None:
+        if self._guard.is_indivisible and (why := self._why_wait(candidate.pod.uid)) is not None:
             return Refusal(PLAN_ACTIVE, why)
         plan = self._guard.plan
         purpose = self._guard.purpose
@@ -158,7 +158,7 @@ class PlanSurges:
             refusal := last_refusal(candidate, context) or purpose.check_room(plan, candidate.node, context)
         ) is not None:
             return refusal
-        if purpose.indivisible:  # its other step counts on this surge, whose record `ledger` lacks
+        if self._guard.is_indivisible:  # its other step counts on this surge, whose record `ledger` lacks
             own = (record for record in self.open.values() if record.pod_uid == candidate.pod.uid)
             context = replace(context, records=(*context.records, *own))
         return check_awaited_room(plan, candidate.node, context, purpose)

@@ -7,7 +7,7 @@ pre-provisioned volume or for `storageCapacity` are left to kube-scheduler.
 """
 
 import math
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -44,9 +44,10 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
 from policies.eviction.rails.order import WorkloadOnNode
-from policies.eviction.verdict.intents import KEEP_ROOM, MAKE_ROOM, PLACE_AFTER_MOVES, PLACE_PENDING
+from policies.eviction.verdict.intents import EXCHANGE, KEEP_ROOM, MAKE_ROOM, PLACE_AFTER_MOVES, PLACE_PENDING
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
+from policies.feasibility.occupancy import Mask
 from policies.model.policy import move_cost
 from policies.plans.node_bound_pods import tied_node
 from policies.plans.reservations import kind_of
@@ -61,7 +62,7 @@ TOO_LARGE: Final = "too-large"
 
 What to do: Lower its requests, or add a larger node.
 """
-_IN_USE: Final = " in use"
+IN_USE: Final = " in use"  # ends the names of the resources that stand for measured load
 _NOT_READY: Final = -1e12  # seconds; lower than any age, so that unready pods leave first
 
 
@@ -84,7 +85,7 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
     """
     rows = tuple(_rows(layout, measured))
     return Amounts(
-        resources=tuple(row.resource + _IN_USE for row in rows),
+        resources=tuple(row.resource + IN_USE for row in rows),
         requests=tuple(tuple(row.uses[at] for row in rows) for at in range(len(layout.pods))),
         allocatable=tuple(tuple(row.capacity[site] for row in rows) for site in range(len(layout.rows.nodes))),
         room=tuple(tuple(row.room[site] for row in rows) for site in range(len(layout.rows.nodes))),
@@ -179,20 +180,24 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     placeholders: Collection[Pod] = (),
     misplaced: Mapping[str, str] | None = None,
     to_judge: PodsToJudge | None = None,
+    exchange_on: str | None = None,
 ) -> BuiltProblem:
     """Build the problem for a context prepared by `policies.eviction.rails.order.under_plan`.
 
     `relief` has the UIDs of pods that must leave their nodes. `resting` has the (workload, node) pairs that are cooling
     down after a failed plan. `placeholders` stand for the spare capacity of `plan.keepRoom`; if given, they are placed
     instead of the pending pods. A placeholder that already has a node stays there. `misplaced` maps the UIDs of pods
-    that break a constraint to the reason; if given, they must leave their nodes, and pending pods are left out.
+    that break a constraint to the reason; they must leave too. `exchange_on` is an overloaded node to which pods may
+    move all the same.
+
+    If pods must leave, pending pods are left out. All pods then form one tier, so that none loses its node to them.
     """
     context = replace(context, standings=measured.standings)
     intent = KEEP_ROOM if placeholders else MAKE_ROOM
     partition = partition_pods(
         context, relief=misplaced or relief, resting=resting, rule=VIOLATIONS if misplaced else None, to_judge=to_judge
     )
-    if placeholders or misplaced:
+    if placeholders or misplaced or relief:
         partition = replace(
             partition,
             pending=tuple(pod for pod in placeholders if pod.node is None),
@@ -221,6 +226,8 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     placing = PLACE_AFTER_MOVES if admits else PLACE_PENDING
     demand = ResourceDemand.of(layout)
     allowed = allowed_nodes(intent, layout.forecast)
+    if exchange_on is not None:
+        allowed = _or_in_exchange(allowed, exchange_on, layout)
     eligible = eligibility(layout, demand, allowed=allowed, placing=placing)
     unplaceable = _too_large(layout, demand.amounts, eligible)
     unplaceable |= incomplete_gangs(layout.without(unplaceable))
@@ -234,14 +241,18 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     budgets, outright = all_budgets(layout)
     problem = replace(_problem(layout, amounts, eligible, accepting(layout, measured)), budgets=budgets)
     problem = reserve_tied_sites(problem, partition)
-    columns = {name.removesuffix(_IN_USE): at for at, name in enumerate(problem.resources) if name.endswith(_IN_USE)}
+    priorities = tuple(_priorities(layout))
+    if misplaced or relief:
+        problem = replace(problem, items=tuple(replace(item, tier=0) for item in problem.items), tiers=1)
+        priorities = (0,)
+    columns = {name.removesuffix(IN_USE): at for at, name in enumerate(problem.resources) if name.endswith(IN_USE)}
     known = (name for name in layout.rows.row if measured.load_of(name, CPU) is not None)
     return BuiltProblem(
         context=context,
         problem=problem,
         pods=layout.pods,
         nodes=tuple(node.name for node in layout.rows.nodes),
-        priorities=tuple(_priorities(layout)),
+        priorities=priorities,
         fixed=partition.fixed,
         left_out={**partition.left_out, **unplaceable},
         ignored_resources=layout.occupancy.ignored,
@@ -253,8 +264,15 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
         shortlist=partition.shortlist,
         outright=outright,
         headroom_exceptions=HeadroomExceptions(layout=layout, measured=measured, columns=columns) if admits else None,
-        limits=ServiceLimits.of(problem, layout, resource=CPU + _IN_USE, measured=known),
+        limits=ServiceLimits.of(problem, layout, resource=CPU + IN_USE, measured=known),
     )
+
+
+def _or_in_exchange(allowed: Callable[[Pod], Mask], node: str, layout: ProblemLayout) -> Callable[[Pod], Mask]:
+    """Return a lookup that also allows an overloaded node, unless something else keeps a pod off it."""
+    in_exchange = allowed_nodes(EXCHANGE, layout.forecast)
+    row = layout.rows.named([node])
+    return lambda pod: allowed(pod) | (in_exchange(pod) & row)
 
 
 def _without_requests_of(placeholders: Collection[Pod], partition: PodPartition) -> PodPartition:

@@ -11,6 +11,7 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem.builder import BuiltProblem, build
 from descheduler.plans.problem.kept_room import build_for_room
 from descheduler.plans.problem.partition import PodsToJudge
+from descheduler.plans.problem.relief import for_relief
 from descheduler.plans.problem.shortlist import shortlisted_pods
 from descheduler.plans.problem.slo_limits import limit_steps
 from descheduler.plans.problem.violations import build_for_violations
@@ -21,7 +22,7 @@ from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.verdict.judging import GONE
 from policies.plans.kept_room import moves_left, why_not_quiet
 from policies.plans.lifecycle import SolveConditions, SolvedStates, SolveLoad, state_hash
-from policies.plans.purposes.base import PlanPurpose
+from policies.plans.purposes.base import PlanPurpose, RelieveNodes
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import ROOM_LIMITS
 from policies.plans.purposes.registry import PENDING_PODS
@@ -174,25 +175,43 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
 
 
 def _placement_problem(question: SolveInput) -> Posed:
-    """Return the problem of finding nodes for the pending pods and for those that must leave theirs."""
+    """Return the problem of finding nodes for the pending pods."""
     built = build(
         question.purpose.with_limits(question.context),
         measured=question.measured,
-        relief=question.relief,
         resting=question.resting,
         to_judge=partial(_pods_to_judge, question),
     )
-    settled = all(item.node is not None and not item.must_leave for item in built.problem.items)
+    settled = all(item.node is not None for item in built.problem.items)
     return ComputedPlan(built=built, why_none=NOTHING_PENDING) if settled else built
 
 
 def _pods_to_judge(
     question: SolveInput, bound: Sequence[Pod], pending: Sequence[Pod], context: EvictionContext
 ) -> Iterable[Pod]:
-    if question.purpose.name == RULE and context.policy.paces_plans and not question.relief:
-        keep = [step.source for step in question.start.disruptions] if question.start else []
+    keep = [step.source for step in question.start.disruptions] if question.start else []
+    if question.relief:
+        pending = [pod for pod in bound if pod.uid in question.relief]
+        keep += [pod.node for pod in pending]
+    if question.relief or context.policy.paces_plans:
         bound = shortlisted_pods(bound, pending, context, resting=question.resting, keep=keep)
     return bound if question.to_judge is None else question.to_judge(bound, pending, context)
+
+
+def _relief_problem(question: SolveInput) -> Posed:
+    purpose = question.purpose
+    exchange = purpose.exchange if isinstance(purpose, RelieveNodes) else None
+    built = build(
+        purpose.with_limits(question.context),
+        measured=question.measured,
+        relief=question.relief,
+        resting=question.resting,
+        to_judge=partial(_pods_to_judge, question),
+        exchange_on=None if exchange is None else exchange.node,
+    )
+    if not any(item.must_leave for item in built.problem.items):
+        return ComputedPlan(built=built, why_none=NOTHING_PENDING)
+    return for_relief(built, exchange)
 
 
 def _room_problem(question: SolveInput) -> Posed:
@@ -224,7 +243,7 @@ def _violations_problem(question: SolveInput) -> Posed:
 # By `PlanPurpose.name`.
 _PROBLEMS: Final[Mapping[str, Callable[[SolveInput], Posed]]] = {
     RULE: _placement_problem,
-    RELIEF: _placement_problem,
+    RELIEF: _relief_problem,
     KEEP_ROOM: _room_problem,
     VIOLATIONS: _violations_problem,
 }

@@ -18,10 +18,7 @@ def build_for_violations(
     measured: LoadMeasurements,
     resting: Mapping[WorkloadOnNode, float],
 ) -> BuiltProblem:
-    """Build the problem of finding other nodes for misplaced pods, given by UID. Pending pods are left out.
-
-    All pods form one tier, so that none is evicted for a misplaced pod of higher priority.
-    """
+    """Build the problem of finding other nodes for misplaced pods, given by UID."""
     reasons = {uid: misplaced_pod.candidate.reason for uid, misplaced_pod in misplaced.items()}
     built = build(context, measured=measured, resting=resting, misplaced=reasons)
     sites = list(built.problem.sites)
@@ -30,5 +27,4 @@ def build_for_violations(
         if item.must_leave and item.node is not None:
             site = sites[item.node]
             sites[item.node] = replace(site, room=tuple(map(add, site.room, item.requests, strict=False)))
-    items = tuple(replace(item, tier=0) for item in built.problem.items)
-    return replace(built, problem=replace(built.problem, sites=tuple(sites), items=items, tiers=1), priorities=(0,))
+    return replace(built, problem=replace(built.problem, sites=tuple(sites)))

@@ -47,7 +47,7 @@ from policies.plans.lifecycle import SolvedStates
 from policies.plans.node_bound_pods import tie_of
 from policies.values.cluster import NODES, PODS, Cluster
 from policies.values.evictions import Refusal
-from policies.values.plans import RELIEF, RULE, Plan
+from policies.values.plans import RULE, Plan
 from sources.kube import api
 from sources.runtime import Clock
 
@@ -232,10 +232,6 @@ def _with_answer(computed: ComputedPlan, answer: Plan | Refusal, question: Solve
         return replace(computed, why_none=answer.rail, refusal=answer)
     if not answer.entries:
         return replace(computed, why_none=str(proof))
-    relieves_no_node = question.relief and all(entry.uid not in question.relief for entry in answer.entries)
-    if relieves_no_node and question.context.policy.plan.trigger == "off":
-        # The plan would move pods only to place pending ones, and the policy has switched that off.
-        return replace(computed, why_none=str(Proof.NOTHING_FOUND))
     return replace(computed, plan=answer)
 
 
@@ -506,7 +502,7 @@ class RequestSolver:
         return cluster
 
     def _with_autoscalers(self, context: EvictionContext) -> EvictionContext:
-        if self.request.purpose.name not in {RULE, RELIEF}:  # the others place no pending pod
+        if self.request.purpose.name != RULE:  # the others place no pending pod
             return context
         return replace(context, autoscaler_waits=self.deps.autoscalers.waits(context.cluster, context.policy))
 

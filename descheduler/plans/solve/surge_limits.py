@@ -25,7 +25,7 @@ _UNHELD_RETRIES: Final = 4  # arbitrary
 def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
     """Restrict the pods that must surge to nodes that have room now, which rules out swaps.
 
-    Pods that cannot surge at all are kept in place.
+    A pod that must leave its node may still follow them. Pods that cannot surge at all are kept in place.
     """
     problem = built.problem
     free = np.array([site.room for site in problem.sites], np.int64)
@@ -47,7 +47,9 @@ def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProb
         return known[eligible, requests]
 
     items = tuple(
-        replace(item, eligible=narrowed(item.eligible, item.requests)) if item.key in built.surge_only else item
+        replace(item, eligible=narrowed(item.eligible, item.requests))
+        if item.key in built.surge_only and not item.must_leave
+        else item
         for item in problem.items
     )
     built = replace(built, problem=replace(problem, items=items, eligibility=tuple(eligibility)))
@@ -56,7 +58,9 @@ def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProb
 
 
 def _pin_stuck(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
-    return _pin(built, {step.uid for step in stuck})
+    """Keep the stuck pods in place. One that must leave gets another try, unless it is stuck alone."""
+    uids = {step.uid for step in stuck}
+    return _pin(built, uids - {item.key for item in built.problem.items if item.must_leave} or uids)
 
 
 def _pin_all(built: BuiltProblem, _stuck: Sequence[PlanEntry]) -> BuiltProblem:

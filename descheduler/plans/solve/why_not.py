@@ -35,12 +35,12 @@ _BY_LOAD: Final = "there is room by requests, but measured load forbids the plan
 
 
 def waiting(computed: ComputedPlan) -> Iterator[Pod]:
-    """Yield the placeable pods, including relief victims, that a solve leaves without a node."""
+    """Yield the placeable pods that a solve leaves without a node."""
     built = computed.built
     solution = computed.solution
     if built is not None and solution is not None:
         for pod, item, place in zip(built.pods, built.problem.items, solution.assignment, strict=True):
-            if (place is None or computed.refusal is not None) and (item.node is None or item.must_leave):
+            if (place is None or computed.refusal is not None) and item.node is None:
                 yield built.tied.get(pod.uid, pod)
 
 
@@ -162,7 +162,7 @@ class _BarrierSearch:
         return gained
 
     def _placed(self, entry: PlanEntry) -> bool:
-        return entry.target is not None and (entry.source is None or entry.uid in self.question.relief)
+        return entry.target is not None and entry.source is None
 
     def _to_verdict(
         self, entries: tuple[PlanEntry, ...], forbidden: Mapping[BarrierKind, tuple[Barrier, ...]]

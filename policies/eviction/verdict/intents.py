@@ -161,8 +161,10 @@ PLACE_PENDING: Final = Intent(
 )
 # Places a pending pod on a node that may be congested until the plan's moves have taken load off it.
 PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.CONGESTED | Nodes.TROUBLED)
-# Moves a running pod out of a pending pod's way.
+# Moves a running pod out of another pod's way.
 MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS)
+# Moves a pod to an overloaded node, in exchange for one that uses more.
+EXCHANGE: Final = replace(MAKE_ROOM, needs_signals=True, ignores=MAKE_ROOM.ignores | Nodes.TROUBLED | Nodes.CONGESTED)
 # Moves a pod in order to free the room that `plan.keepRoom` asks for.
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM, last_resort=Nodes.SLOW_FOR_A_SERVICE)
 # Packs pods on fewer nodes. The solver's input already sets the kept room aside, so it is not checked again.

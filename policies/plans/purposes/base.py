@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import under_plan
-from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING, Intent
+from policies.eviction.verdict.intents import EXCHANGE, MAKE_ROOM, PLACE_PENDING, Intent
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
@@ -34,8 +34,6 @@ class PlanPurpose:
     may_repair: ClassVar[bool] = False
     # Whether the request brings measurements of its own, and ends when they are older than `signals.staleAfter`.
     expires: ClassVar[bool] = False
-    # Whether its steps only gain together. Once begun it no longer expires, and its surges wait for each other.
-    indivisible: ClassVar[bool] = False
     # Whether no pod waits for the plan. Any other request then cancels its solve, and finding none is not reported.
     # A failure delays only plans of the same purpose.
     background: ClassVar[bool] = False
@@ -84,6 +82,10 @@ class PlanPurpose:
         """Return how the verdict treats the target of an entry."""
         return self.intent if entry.source else PLACE_PENDING
 
+    def is_indivisible(self, plan: Plan) -> bool:
+        """Return whether half of a plan would do harm. It then does not expire, and its surges wait for each other."""
+        return False
+
     def why_needless(self, plan: Plan, cluster: Cluster) -> str | None:
         """Return why a running plan has reached its aim without its remaining steps, if only its purpose can tell."""
         return None
@@ -125,6 +127,14 @@ class PlacePendingPods(PlanPurpose):
         return policy.plan.trigger != "off"
 
 
+@dataclass(frozen=True, slots=True)
+class Exchange:
+    """An overloaded node that may take smaller pods for the one that leaves. It must lose `excess` of its CPU."""
+
+    node: str
+    excess: float
+
+
 @dataclass(frozen=True)
 class RelieveNodes(PlanPurpose):
     """Makes room for pods that should leave a congested node but fit nowhere else.
@@ -137,12 +147,22 @@ class RelieveNodes(PlanPurpose):
     may_hold = True
     may_repair = True
     expires = True
+    switch_off = "plan.relief: false"
 
     rule: str = ""
+    exchange: Exchange | None = None
 
     def is_enabled(self, policy: Policy) -> bool:
         """Return whether `plan.relief` is set."""
         return policy.plan.relief
+
+    def intent_of(self, entry: PlanEntry) -> Intent:
+        """Let pods go to the overloaded node of the exchange, and to no other."""
+        return EXCHANGE if self.exchange and entry.target == self.exchange.node else self.intent
+
+    def is_indivisible(self, plan: Plan) -> bool:
+        """Return whether pods trade places."""
+        return any(self.intent_of(step) is EXCHANGE for step in plan.disruptions)
 
     def with_limits(self, context: EvictionContext) -> EvictionContext:
         """Add the rule's limits."""

@@ -39,7 +39,6 @@ class SwapPods(PlanPurpose):
     intent = intents.SWAP
     rank = 0
     expires = True
-    indivisible = True
     overtaken_by = frozenset({SWAP_GAIN})
     switch_off = "swaps: false in the rule expectedOverload"
 
@@ -55,6 +54,10 @@ class SwapPods(PlanPurpose):
     def swap_of(self, uid: str) -> Swap:
         """Return the swap that a pod takes part in."""
         return self._swaps[uid]
+
+    def is_indivisible(self, plan: Plan) -> bool:  # noqa: ARG002
+        """Return True."""
+        return True
 
     def is_enabled(self, policy: Policy) -> bool:
         """Return whether a rule may swap pods."""

@@ -26,6 +26,7 @@ from simulator.kube.store import StoreChange
 from simulator.kube.writes import Writer
 from simulator.loads import CPU, DemandModel, Machine, Profile
 from simulator.samples import RunningPods
+from simulator.services import SolvePace
 from sources.kube.custom_resources import decode_record
 from sources.kube.heartbeats import LIVES_FOR
 from sources.kube.leases import SCHEDULERS
@@ -151,7 +152,7 @@ def play(
     """Return percentages, and moves per 100 pods and day. Without a policy, kube-scheduler runs alone."""
     loads, meter, pace = loads or RecordedDemand(), _Meter(), Pace()
     use = history.demand[:, np.unique(history.workload, return_index=True)[1]]
-    with closing(SimulatedCluster(seed=seed, loads=loads)) as cluster:
+    with closing(SimulatedCluster(seed=seed, loads=loads, solve_pace=SolvePace(resident=False))) as cluster:
         cluster.server.join(loads)
         _populate(cluster, history, loads)
         cluster.server.join(meter)
