@@ -1,5 +1,6 @@
 """Asks the planner for what single moves cannot do: swaps, and room for pods that lack a destination."""
 
+import math
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -13,6 +14,7 @@ from descheduler.plans.measurements import Confirmation
 from descheduler.plans.pacing import SearchPace
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
+from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.steering import why_plans_would_miss
 from policies.eviction.swaps import Swap, turn_at
 from policies.model.loading import LoadedPolicy
@@ -35,6 +37,7 @@ class PlanRequester:
         self._violations = {
             observed: ViolationRequests(partial(self._ask, observed=observed)) for observed in (False, True)
         }
+        self._relief_asked_at = -math.inf
         self._paces = {observed: SearchPace() for observed in (False, True)}
 
     def serve(
@@ -59,6 +62,8 @@ class PlanRequester:
         if observed and not (swaps or stuck or policy.plan.violations):
             return
         planner_needs_load = bool(policy.keeps_planner_ready or swaps or stuck or self._deps.gate.plan)
+        if not planner_needs_load and at <= self._relief_asked_at + policy.signals.stale_after:
+            return  # a search for relief may be under way, and keeps the load that it was given
         swaps, confirmation = self._confirm(swaps, state, loaded, at=at)
         scored_state, workload_use = self._shared.end_cycle(
             replace(state, for_unlisted=False),
@@ -108,8 +113,10 @@ class PlanRequester:
         proposal = stuck[turn_at(at, policy) % len(stuck)].proposal
         rule = _limiting_rule(proposal, policy)
         alike = (outcome for outcome in stuck if _limiting_rule(outcome.proposal, policy) == rule)
-        purpose = RelieveNodes(rule, _exchange(proposal))
+        gain = proposal.candidates[0].gain
+        purpose = RelieveNodes(rule, _exchange(proposal), gain if isinstance(gain, OverloadGain) else None)
         request = relief_request([*map(without_destination, alike)], measured, at=at, purpose=purpose)
+        self._relief_asked_at = at
         self._ask(request, observed=observed)
 
     def _due_for_relief(

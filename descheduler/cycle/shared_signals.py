@@ -11,7 +11,6 @@ from descheduler.ledger.store import Ledger
 from descheduler.plans.measurements import NOTHING_MEASURED, Confirmation, LoadMeasurements, LoadMeter
 from policies.eviction.known_load import KnownLoad
 from policies.model.loading import LoadedPolicy
-from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.signals import Grid
@@ -89,7 +88,7 @@ class SharedSignals:
             state = self.signals.with_recent_cpu(state, loaded)
         measured = LoadMeasurements(standings=state.standings)
         load = state.load
-        if solves and (state.compared or not all(purpose.expires for purpose in enabled_purposes(state.policy))):
+        if solves:
             measured = collect_measurements(state, pods={}, workloads=workloads)
             load = replace(load, expected=measured)
         meter: LoadMeter = _Meter(self, state, loaded, load)

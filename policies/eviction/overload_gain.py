@@ -24,6 +24,7 @@ from policies.scope import workload_of
 from policies.values.cluster import Node
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.formatting import format_share
+from policies.values.plans import RELIEF
 from policies.values.records import may_count
 from policies.values.resources import CPU
 from policies.values.signals import Floats
@@ -181,7 +182,8 @@ class OverloadGain:
         return expected_overload.move_price(self.model, recent_moves=others, pods=len(context.cluster.pods))
 
     def _raises_price(self, move: Candidate | EvictionRecord) -> bool:
-        return move.overload_gain is not None and (self.counts_cures or not move.for_services)
+        weighed = move.overload_gain is not None or move.rule == RELIEF
+        return weighed and (self.counts_cures or not move.for_services)
 
     def _recently_moved(self, context: EvictionContext) -> frozenset[str]:
         """Return the UIDs of the pods whose move within `PRICE_WINDOW` raises the price."""
@@ -271,7 +273,7 @@ def time_overloaded(source: Sequence[float], destination: Sequence[float]) -> di
 
 
 def _has_gain(record: EvictionRecord) -> bool:
-    return record.overload_gain is not None and may_count(record)
+    return (record.overload_gain is not None or record.rule == RELIEF) and may_count(record)
 
 
 def best_first(

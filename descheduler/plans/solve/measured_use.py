@@ -20,6 +20,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.plans.lifecycle import SolvedStates
+from policies.plans.relief_gain import RELIEF_GAIN, check_relief_pays
 from policies.plans.spread_losses import find_spread_losses, nodes_that_avoid, settled_occupancy
 from policies.plans.surges import order_surges
 from policies.plans.targets import PlanTargets
@@ -55,7 +56,7 @@ def solve_with_own_use(
             return _with_less_loss(replace(computed, plan=answer), asked, solve, measure=measure, stop=stop)
         if answer.rail != NO_HEADROOM or solves == _MOST_SOLVES or stop.is_set():
             # Without a state, the cluster does not count as solved.
-            state = first.state if answer.rail == NO_HEADROOM else ""
+            state = first.state if answer.rail in {NO_HEADROOM, RELIEF_GAIN} else ""
             return replace(computed, plan=None, why_none=answer.rail, refusal=answer, state=state, question=question)
         load = measure(pods_concerned(moved, (step.target for step in computed.plan.disruptions), context))
         asked = _knowing(asked, load)
@@ -143,4 +144,5 @@ def _judge(plan: Plan, context: EvictionContext, question: SolveInput, *, surge_
         ordered, stuck = order_surges(plan, context, surge_only=surge_only, tight=tight)
         plan = plan if stuck else ordered
         targets = PlanTargets(plan, context, question.purpose)
-    return targets.first_refusal(plan.disruptions) or targets.check_placements() or plan
+    refusal = targets.first_refusal(plan.disruptions) or targets.check_placements()
+    return refusal or check_relief_pays(plan, context, question.purpose) or plan

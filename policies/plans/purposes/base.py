@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from typing import ClassVar
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.order import under_plan
 from policies.eviction.verdict.intents import EXCHANGE, MAKE_ROOM, PLACE_PENDING, Intent
 from policies.model.policy import Policy
@@ -139,7 +140,8 @@ class Exchange:
 class RelieveNodes(PlanPurpose):
     """Makes room for pods that should leave a congested node but fit nowhere else.
 
-    Every move counts against the own limits of `rule`, which proposed those pods.
+    Every move counts against the own limits of `rule`, which proposed those pods. If that rule weighs a `gain`, the
+    plan must pay by it too.
     """
 
     name = RELIEF
@@ -151,6 +153,7 @@ class RelieveNodes(PlanPurpose):
 
     rule: str = ""
     exchange: Exchange | None = None
+    gain: OverloadGain | None = None
 
     def is_enabled(self, policy: Policy) -> bool:
         """Return whether `plan.relief` is set."""

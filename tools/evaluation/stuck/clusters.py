@@ -5,6 +5,7 @@ The search that accepts a cluster knows nothing of swaps or of the solver. It tr
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import cache
 from typing import Final
 
 import numpy as np
@@ -70,6 +71,7 @@ class _Pods:
         return CORES - np.bincount(places, self.requests, NODES)
 
 
+@cache
 def draw_stuck(seed: int, *, room_to_surge: bool, slots: int) -> ClusterHistory:
     """Draw until moves off the first node cannot cure it, but other moves can. The load never changes.
 
@@ -81,8 +83,9 @@ def draw_stuck(seed: int, *, room_to_surge: bool, slots: int) -> ClusterHistory:
         on_first_node = pods.movable[pods.node[pods.movable] == 0]
         if pods.surges_cure(pods.node, on_first_node, moves=_MOST_MOVES):
             continue
-        by_surges = pods.surges_cure(pods.node, pods.movable, moves=_MOST_MOVES)
-        if by_surges if room_to_surge else not by_surges and pods.exchange_cures():
+        if not (room_to_surge or pods.exchange_cures()):
+            continue
+        if pods.surges_cure(pods.node, pods.movable, moves=_MOST_MOVES) == room_to_surge:
             return _as_history(pods, slots=slots)
 
 

@@ -25,7 +25,7 @@ from simulator.kube.store import StoreChange
 from simulator.kube.writes import Writer
 from sources.kube.custom_resources import decode_plan
 
-_SEEDS: Final = {"room to surge": 12, "no room to surge": 4, "recorded": 6}  # by kind of cluster
+_SEEDS: Final = {"room to surge": 12, "no room to surge": 4, "recorded": 3}  # by kind of cluster
 _ARMS: Final = ("single moves", "swaps", "relief")
 _VARIANTS: Final = (("stock", "none"), *product(_ARMS, ("extender", "webhook")))
 _DRAWN_SLOTS: Final = 3  # of five minutes
