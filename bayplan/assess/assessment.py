@@ -316,9 +316,7 @@ class _Assessor:
             present = PresentCluster(
                 cluster=self._cluster, occupancy=self._occupancy, workloads=self._workloads, movable=verdicts.movable
             )
-            # The webhook swaps only pods that have room to surge, which the model does not play.
-            swaps = not self._policy.steers_by_webhook and (self._chosen.installed or self._layout.name.has_extender)
-            return estimate_gain(present, use, self._inputs.source, verdicts.context.policy, swaps=swaps)
+            return estimate_gain(present, use, self._inputs.source, verdicts.context.policy)
 
     def _sample_workloads(self, use: NodeUse) -> dict[str, dict[WorkloadRef, list[float]]]:
         if self._inputs.basis == "requests":

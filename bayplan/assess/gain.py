@@ -66,9 +66,7 @@ class PresentCluster:
     movable: frozenset[str]
 
 
-def estimate_gain(
-    present: PresentCluster, use: NodeUse, source: UseSource, policy: Policy, *, swaps: bool = True
-) -> Gain | None:
+def estimate_gain(present: PresentCluster, use: NodeUse, source: UseSource, policy: Policy) -> Gain | None:
     """Return the estimate, or None if the pods' use in the worst hours is not known.
 
     Only moves are played, not the placing of new pods.
@@ -88,7 +86,7 @@ def estimate_gain(
     step = float(times[1] - times[0])
     history = _history(present, nodes, pods, fill_gaps(shares[:, columns], 0.0), start=start, step=step)
     stock = estimate(history, Strategy())
-    ours = estimate(history, OverloadStrategy(policy, risk_model(policy.buoyancy), swaps=swaps))
+    ours = estimate(history, OverloadStrategy(policy, risk_model(policy.buoyancy)))
     return Gain(
         start=float(times[start]) - step,
         end=float(times[-1]),

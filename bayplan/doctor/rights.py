@@ -127,7 +127,7 @@ def descheduler_rights(policy: Policy, own: str, *, once: bool, optional: Sequen
     yield from _rights("get list create patch delete", "evictionrecords.bayplan.dev", namespace=own)
     yield from _rights("get create update", "deschedulerreports.bayplan.dev", namespace=own)
     yield from _election_rights(own, LEADER)
-    purposes = enabled_purposes(policy) if policy.needs_steering else []  # without metrics, no rule swaps pods
+    purposes = enabled_purposes(policy) if policy.needs_steering else []  # without metrics, no node is relieved
     if purposes:
         yield from _rights("get list create patch delete", "placementplans.bayplan.dev", namespace=own)
         yield from _rights("get create update", "planslots.bayplan.dev", namespace=own)

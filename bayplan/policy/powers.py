@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from policies.model.fields import EVERYWHERE
-from policies.model.policy import Policy, swapping_rules
+from policies.model.policy import Policy
 from policies.model.rules.objectives import ObjectivesRule
 from policies.rules.registry import Rule, rules_for
 from policies.rules.slo import soft_slo
@@ -124,14 +124,12 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     rules = [rule for rule in rules_for(policy) if _has_signals(rule, policy)]
     for_load = {rule.name for rule in rules if rule.needs_signals}
     clean_ups = {rule.name for rule in rules if rule.action is not Action.MOVE}
-    swaps = sorted(swapping_rules(policy) & for_load)
     asked = {
         "trigger": plan.makes_room,
         "relief": plan.relief,
         "violations": plan.violations,
         "keepRoom": plan.keep_room,
     }
-    switches = " and ".join(f"rules.{name}.swaps: false" for name in swaps)
 
     yield _power("moves for load", mode, for_load, placed)
     yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, _ANY_POD)
@@ -142,7 +140,6 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
         ["eviction.surge"] if policy.eviction.surge.enabled else [],
         "two copies of a Deployment's pod run while it moves",
     )
-    yield _power("swaps", mode, swaps, f"stop them with {switches}")
     yield _power(
         "plans", _mode(enforced=policy.carries_out_plans), [f"plan.{key}" for key, on in asked.items() if on], placed
     )

@@ -3,16 +3,12 @@
 1. Each rule of the policy proposes pods.
 2. The proposals are served by urgency: of each, the first pod that passes the safety checks is chosen.
 3. The newest samples can call a move off, if the load of its node has fallen meanwhile.
-4. If an urgent pod fits nowhere, a swap with a pod of another node is looked for.
 """
 
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
-from functools import partial
-from typing import NamedTuple
 
-from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.misplaced_since import SightingTracker
 from descheduler.cycle.newest_samples import NewestSamples
@@ -26,10 +22,8 @@ from policies.eviction import choosing
 from policies.eviction.context import EvictionContext
 from policies.eviction.observed_namespaces import listed_proposals, unlisted_proposals
 from policies.eviction.rails.workload import wait_of
-from policies.eviction.steering import why_plans_would_miss
-from policies.eviction.swaps import Swap
 from policies.model.loading import LoadedPolicy
-from policies.model.policy import Policy, swapping_rules
+from policies.model.policy import Policy
 from policies.plans.beside_moves import PlanClaims
 from policies.rules.registry import rules_for
 from policies.values.evictions import Outcome, Proposal
@@ -40,7 +34,6 @@ class Choice:
     """What a cycle has chosen to do."""
 
     outcomes: tuple[Outcome, ...]  # for each proposal: the chosen pod, if any, and why the others were refused
-    swaps: tuple[Swap, ...]
     # A policy may act in the namespaces that `enforce` lists, and only observe the others. Then these are the
     # proposals for the others, which are yet to be checked, and the context in which the real moves were chosen.
     unlisted_proposals: Sequence[Proposal] = ()
@@ -104,12 +97,8 @@ class MoveChooser:
         state: CycleState,
         context: EvictionContext,
         loaded: LoadedPolicy,
-        stuck: tuple[Outcome, ...] = (),
     ) -> Choice:
-        """Serve the proposals by urgency, with single moves and then with a swap.
-
-        `stuck` has the outcomes of listed pods that could not move. They might find a partner outside the list.
-        """
+        """Serve the proposals by urgency."""
         urgency_of = state.policy.urgency_of
         by_urgency = sorted(proposals, key=lambda proposal: urgency_of(proposal.rule))
         by_urgency = self._signals.with_own_use(by_urgency, state, loaded)
@@ -120,24 +109,10 @@ class MoveChooser:
             context = replace(context, beside_plan=claims.usable)
 
         newest = self._signals.newest(state, loaded, at=state.cluster.now) if by_urgency else None
-        remaining, outcomes = _choose_single_moves(by_urgency, state, context, newest)
+        outcomes = _choose_single_moves(by_urgency, state, context, newest)
         if claims and not state.for_unlisted:
             self._end_plan_if_in_the_way(claims, outcomes, state)
-        if not self._may_swap(state, context, claims):
-            return Choice(outcomes, swaps=())
-
-        urgent = tuple(outcome for outcome in outcomes if not urgency_of(outcome.proposal.rule).can_wait)
-        swaps = swapping.search(urgent + stuck, state, context, open_reader=partial(self._deps.signals, loaded))
-        if swaps:
-            # The newest samples can call a swap off too. Then the choice starts again from the proposals that remain.
-            # `call_off` returns those proposals, or an empty list if it calls nothing off.
-            revised_proposals = newest.call_off(remaining, urgent, swaps) if newest else []
-            if revised_proposals:
-                return self.choose(revised_proposals, state, context, loaded)
-            # A swap relieves load, so it comes before the moves that can wait. Those are chosen again, around it.
-            if can_wait := [proposal for proposal in remaining if urgency_of(proposal.rule).can_wait]:
-                outcomes = urgent + _choose_around_swap(can_wait, swaps[0], urgent, state, context)
-        return Choice(swapping.mention(swaps, outcomes), swaps)
+        return Choice(outcomes)
 
     def _plan_claims(self, context: EvictionContext) -> PlanClaims | None:
         running = self._deps.gate.running
@@ -148,23 +123,10 @@ class MoveChooser:
         if held_up := claims.in_the_way_of(outcomes, state.standings, state.troubled):
             self._deps.gate.ask_to_end(claims.plan.name, f"the move of {held_up.pod} by the rule {held_up.rule}")
 
-    def _may_swap(self, state: CycleState, context: EvictionContext, claims: PlanClaims | None) -> bool:
-        if not swapping_rules(state.policy) or why_plans_would_miss(context):
-            return False
-        # A swap runs as a plan, and only one plan runs at a time. If the swap cannot end the running plan, it would
-        # have to wait, and would be outdated by then.
-        must_wait = self._deps.gate.plan and (claims is None or claims.purpose.expires)
-        return not must_wait
-
-
-class _SingleMoves(NamedTuple):
-    proposals: Sequence[Proposal]  # as they stand after the newest samples
-    outcomes: tuple[Outcome, ...]
-
 
 def _choose_single_moves(
     proposals: Sequence[Proposal], state: CycleState, context: EvictionContext, newest: NewestSamples | None
-) -> _SingleMoves:
+) -> tuple[Outcome, ...]:
     outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
     # The newest samples may show that a node's load has ended, which calls its move off. That frees a destination and
     # a place in the limits, so the others are chosen again.
@@ -174,16 +136,7 @@ def _choose_single_moves(
             break  # nothing was called off, so the outcomes stand
         proposals = revised_proposals
         outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
-    return _SingleMoves(proposals, outcomes)
-
-
-def _choose_around_swap(
-    proposals: Sequence[Proposal], swap: Swap, urgent: tuple[Outcome, ...], state: CycleState, context: EvictionContext
-) -> tuple[Outcome, ...]:
-    # The swap counts on the room of its two nodes. A pod that arrived on one of them would make it outdated.
-    avoided_nodes = state.troubled | {*swap.targets.values()}
-    context_after_swap = swapping.after(urgent, context, swap)
-    return choosing.choose(proposals, context_after_swap, state.standings, avoided_nodes)
+    return outcomes
 
 
 def _has_waits(policy: Policy) -> bool:

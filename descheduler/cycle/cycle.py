@@ -20,7 +20,6 @@ from functools import partial
 from typing import Final
 
 from descheduler import evictor
-from descheduler.cycle import swapping
 from descheduler.cycle.acting import MoveStarter
 from descheduler.cycle.choosing import Choice, MoveChooser
 from descheduler.cycle.dependencies import CycleDependencies
@@ -53,7 +52,6 @@ from policies.buoyancy.saturation import Measured
 from policies.consolidation.slo_misses import find_misses
 from policies.eviction.observed_namespaces import listed_refusals
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.swaps import stuck_proposals
 from policies.explain.situation import find_overloads
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
@@ -288,10 +286,7 @@ class Cycle:
 
     def _request_plans(self, run: _Run) -> None:
         with self._signals.turn(), self._timed("plans"):
-            self._serve_plans(run.choice, run.state, run.loaded, at=run.began)
-
-    def _serve_plans(self, choice: Choice, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
-        self._requester.serve(choice.outcomes, choice.swaps, state, loaded, at=at)
+            self._requester.serve(run.choice.outcomes, run.state, run.loaded, at=run.began)
 
     def _find_avoided_nodes(self, run: _Run) -> None:
         """Find the nodes on which services are known to miss, so that the webhook can keep their new pods away."""
@@ -312,30 +307,26 @@ class Cycle:
         This comes after the real moves and gets only what they leave, so that observing never holds up a real move.
         """
         real = run.choice
-        if real.context is None:
-            return
-        # A listed pod that could not move, and found no swap among the listed pods, might find a partner here.
-        stuck = () if real.swaps else tuple(outcome for outcome in real.outcomes if outcome.victim is None)
-        if not (real.unlisted_proposals or stuck_proposals(stuck, run.state.policy, now=run.state.cluster.now)):
+        if real.context is None or not real.unlisted_proposals:
             return
 
         state = replace(run.state, for_unlisted=True)
-        real_swap = next(iter(real.swaps), None)
-        context = swapping.after(real.outcomes, replace(real.context, observing=True), real_swap)
+        chosen = (outcome.victim for outcome in real.outcomes if outcome.victim is not None)
+        victims = [victim for victim in chosen if not victim.candidate.hypothetical]
+        context = replace(real.context, observing=True, victims=(*real.context.victims, *victims))
         with self._timed("unlisted"):
             with self._signals.turn(), COLLECTOR.paused():
-                choice = self._chooser.choose(real.unlisted_proposals, state, context, run.loaded, stuck)
+                choice = self._chooser.choose(real.unlisted_proposals, state, context, run.loaded)
             # `start` evicts nothing here. A state that is `for_unlisted` makes it a dry run, which only records moves.
             run.unlisted_attempts = self._starter.start(choice.outcomes, state, run.loaded, at=run.began, patience=0.0)
             with self._signals.turn():
-                self._serve_plans(choice, state, run.loaded, at=run.began)
+                self._requester.serve(choice.outcomes, state, run.loaded, at=run.began)
         run.unlisted_outcomes = choice.outcomes
 
     def _remember_stuck_nodes(self, run: _Run) -> None:
         """Note the nodes from which no pod could move, so that the next cycles can pass over them."""
         if self._stuck is not None:
-            swapping_nodes = [swap.leaving.node for swap in run.choice.swaps]
-            self._stuck.note(run.choice.outcomes + run.unlisted_outcomes, run.state, swapping=swapping_nodes)
+            self._stuck.note(run.choice.outcomes + run.unlisted_outcomes, run.state)
 
     def _await_surges(self, run: _Run, surge_wait: float) -> None:
         """Wait for the surges to end. Only a single run does so: the loop advances them between its cycles."""

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 from descheduler.cycle.state import without_destination
-from policies.eviction.swaps import Swap
 from policies.rules.analysis import SignalAnalysis
 from policies.rules.ended_load import check_load_lasts, nodes_to_confirm, without_ended_load
 from policies.values.evictions import Candidate, Outcome, Proposal, Refusal
@@ -41,14 +40,11 @@ class NewestSamples:
         refusals = (check_load_lasts(candidate, self.analysis, self._by_node) for candidate in candidates)
         return next(filter(None, refusals), None)
 
-    def call_off(
-        self, proposals: Iterable[Proposal], outcomes: Sequence[Outcome], swaps: Sequence[Swap] = ()
-    ) -> list[Proposal]:
-        """Return the proposals to choose from again if a move, swap or relief plan is called off; otherwise none."""
+    def call_off(self, proposals: Iterable[Proposal], outcomes: Sequence[Outcome]) -> list[Proposal]:
+        """Return the proposals to choose from again if a move or a relief plan is called off; otherwise none."""
         moving = [outcome.victim.candidate for outcome in outcomes if outcome.victim is not None]
-        swapped = {swap.leaving.pod.uid for swap in swaps}
         plan = self.analysis.policy.plan
         for outcome in outcomes:
-            planned = swapped.union(without_destination(outcome) if plan.relief else ())
+            planned = without_destination(outcome) if plan.relief else ()
             moving += [candidate for candidate, _ in outcome.refused if candidate.pod.uid in planned]
         return [*without_ended_load(proposals, self.analysis, self._by_node)] if self.first_refusal(moving) else []

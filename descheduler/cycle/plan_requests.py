@@ -1,28 +1,24 @@
-"""Asks the planner for what single moves cannot do: swaps, and room for pods that lack a destination."""
+"""Asks the planner for what single moves cannot do: make room for pods that lack a destination."""
 
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from zlib import crc32
 
-from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.shared_signals import SharedSignals
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements, without_destination
-from descheduler.plans.measurements import Confirmation
 from descheduler.plans.pacing import SearchPace
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.steering import why_plans_would_miss
-from policies.eviction.swaps import Swap, turn_at
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.purposes.base import Exchange, RelieveNodes
-from policies.rules.registry import rules_for
-from policies.rules.unchanged_load import OLDEST_CONFIRMED, LoadSinceDecision
-from policies.values.evictions import Outcome, Proposal, Victim
+from policies.values.evictions import Outcome, Proposal
 from policies.values.resources import CPU
 from policies.values.signals import Grid
 
@@ -40,56 +36,26 @@ class PlanRequester:
         self._relief_asked_at = -math.inf
         self._paces = {observed: SearchPace() for observed in (False, True)}
 
-    def serve(
-        self,
-        outcomes: tuple[Outcome, ...],
-        swaps: tuple[Swap, ...],
-        state: CycleState,
-        loaded: LoadedPolicy,
-        *,
-        at: float,
-    ) -> None:
+    def serve(self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
         """Pass node measurements to the planner, and request a plan for candidates without a destination.
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
         policy = state.policy
         observed = state.for_unlisted
-        swapped = {swap.leaving.node for swap in swaps}
-        stuck = self._due_for_relief(
-            [outcome for outcome in outcomes if outcome.proposal.node not in swapped], state, loaded, at=at
-        )
-        if observed and not (swaps or stuck or policy.plan.violations):
+        stuck = self._due_for_relief(outcomes, state, loaded, at=at)
+        if observed and not (stuck or policy.plan.violations):
             return
-        planner_needs_load = bool(policy.keeps_planner_ready or swaps or stuck or self._deps.gate.plan)
+        planner_needs_load = bool(policy.keeps_planner_ready or stuck or self._deps.gate.plan)
         if not planner_needs_load and at <= self._relief_asked_at + policy.signals.stale_after:
             return  # a search for relief may be under way, and keeps the load that it was given
-        swaps, confirmation = self._confirm(swaps, state, loaded, at=at)
         scored_state, workload_use = self._shared.end_cycle(
-            replace(state, for_unlisted=False),
-            loaded,
-            at=at,
-            wanted=planner_needs_load,
-            confirmation=confirmation,
-            for_solve=bool(stuck),
+            replace(state, for_unlisted=False), loaded, at=at, wanted=planner_needs_load, for_solve=bool(stuck)
         )
-        if swaps:
-            self._request_swap(swaps, state, confirmation, at=at)
         if policy.plan.violations:
             self._violations[observed].ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
         if stuck:
             self._request_relief(stuck, scored_state, workload_use, loaded, at=at, observed=observed)
-
-    def _request_swap(
-        self, swaps: tuple[Swap, ...], state: CycleState, confirmation: Confirmation | None, *, at: float
-    ) -> None:
-        """Ask for a plan that carries out one of the swaps."""
-        # After a slow cycle, the swaps were confirmed on newer load. Their age then counts from that moment, so the
-        # snapshot's time moves forward by as much.
-        valid_from = at if confirmation is None else confirmation.at
-        cluster = replace(state.cluster, now=state.cluster.now + valid_from - at)
-        request = swapping.swap_request(swaps, replace(state, cluster=cluster), at=valid_from)
-        self._ask(request, observed=state.for_unlisted)
 
     def _request_relief(
         self,
@@ -110,7 +76,7 @@ class PlanRequester:
         measured = collect_measurements(state, pods=pod_use, workloads=workload_use)
         # A plan keeps to the limits of one rule, and exchanges pods on one node. So the nodes take turns.
         policy = state.policy
-        proposal = stuck[turn_at(at, policy) % len(stuck)].proposal
+        proposal = stuck[_turn_at(at, policy) % len(stuck)].proposal
         rule = _limiting_rule(proposal, policy)
         alike = (outcome for outcome in stuck if _limiting_rule(outcome.proposal, policy) == rule)
         gain = proposal.candidates[0].gain
@@ -145,30 +111,14 @@ class PlanRequester:
         pace.note_no_move(began=at, now=at, observed=True)  # so that pending pods have a minute for their searches
         return stuck
 
-    def _confirm(
-        self, swaps: tuple[Swap, ...], state: CycleState, loaded: LoadedPolicy, *, at: float
-    ) -> tuple[tuple[Swap, ...], Confirmation | None]:
-        """After a slow cycle, keep the swaps whose two nodes have not changed. They would expire before their plan."""
-        now = self._deps.clock.monotonic()
-        age = now - at
-        if not swaps or state.analysis is None or not state.policy.signals.stale_after / 2 < age <= OLDEST_CONFIRMED:
-            return swaps, None
-        nodes = {node for swap in swaps for node in swap.targets.values()}
-        present = self._signals.present_load(nodes, state, loaded, at=state.cluster.now + age)
-        if present is None:
-            return swaps, None
-        change = LoadSinceDecision(then=state.analysis, present=present, cluster=state.cluster)
-        rules = {rule.name: rule for rule in rules_for(state.policy, self._deps.rules)}
-
-        def is_unchanged(swap: Swap) -> bool:
-            move = Victim(candidate=swap.leaving, destination=swap.partner.node)
-            return change.check(move, rules[swap.leaving.rule]) is None
-
-        confirmed = tuple(filter(is_unchanged, swaps))
-        return confirmed, Confirmation(uids=frozenset(uid for swap in confirmed for uid in swap.targets), at=now)
-
     def _ask(self, request: PlanRequest, *, observed: bool) -> None:
         self._deps.ask(replace(request, observed=True) if observed else request)
+
+
+def _turn_at(now: float, policy: Policy) -> int:
+    """Return the number of a cycle's turn. It is drawn if stuck nodes skip cycles, or some would never have theirs."""
+    steps = int(now // policy.signals.step)
+    return crc32(str(steps).encode()) if policy.skips_stuck_nodes else steps
 
 
 def _is_for_overload(proposal: Proposal, policy: Policy) -> bool:

@@ -8,7 +8,7 @@ from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements
 from descheduler.ledger.store import Ledger
-from descheduler.plans.measurements import NOTHING_MEASURED, Confirmation, LoadMeasurements, LoadMeter
+from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements, LoadMeter
 from policies.eviction.known_load import KnownLoad
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
@@ -51,14 +51,7 @@ class SharedSignals:
             self.tell_plans(offered[0], loaded, at=offered[2])
 
     def end_cycle(
-        self,
-        state: CycleState,
-        loaded: LoadedPolicy,
-        *,
-        at: float,
-        wanted: bool,
-        confirmation: Confirmation | None = None,
-        for_solve: bool = False,
+        self, state: CycleState, loaded: LoadedPolicy, *, at: float, wanted: bool, for_solve: bool = False
     ) -> tuple[CycleState, Mapping[str, Grid]]:
         """Call `tell_plans` if that is `wanted`, or else take back the load that no attempt needs."""
         shared = self.shares
@@ -67,16 +60,10 @@ class SharedSignals:
             self.deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
         if not wanted or state.analysis is None:
             return state, {}
-        return self.tell_plans(state, loaded, at=at, confirmation=confirmation, for_solve=for_solve)
+        return self.tell_plans(state, loaded, at=at, for_solve=for_solve)
 
     def tell_plans(
-        self,
-        state: CycleState,
-        loaded: LoadedPolicy,
-        *,
-        at: float,
-        confirmation: Confirmation | None = None,
-        for_solve: bool = False,
+        self, state: CycleState, loaded: LoadedPolicy, *, at: float, for_solve: bool = False
     ) -> tuple[CycleState, Mapping[str, Grid]]:
         """Hand a state's load to the planner. Return the state with the nodes' scores, and the use of workloads."""
         solves = state.policy.keeps_planner_ready or self._demanded or for_solve
@@ -92,7 +79,7 @@ class SharedSignals:
             measured = collect_measurements(state, pods={}, workloads=workloads)
             load = replace(load, expected=measured)
         meter: LoadMeter = _Meter(self, state, loaded, load)
-        self.deps.tell_plans(replace(measured, meter=meter, confirmation=confirmation), at=at)
+        self.deps.tell_plans(replace(measured, meter=meter), at=at)
         return state, workloads
 
 

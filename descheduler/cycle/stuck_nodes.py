@@ -67,7 +67,7 @@ class StuckNodes:
                 outcomes = [_still_refused(outcome, contexts) for outcome in self._looks[node].outcomes]
                 yield from filter(None, outcomes) if all(outcomes) else ()
 
-    def note(self, outcomes: Iterable[Outcome], state: CycleState, *, swapping: Iterable[str]) -> None:
+    def note(self, outcomes: Iterable[Outcome], state: CycleState) -> None:
         """Take the outcomes of the nodes that a cycle has looked at."""
         seen = state.analysis
         now = state.cluster.now
@@ -76,7 +76,7 @@ class StuckNodes:
             return
         rules = {rule.name for rule in rules_for_nodes(state.policy)}
         by_node = dict[str, list[Outcome]]()
-        giving = set[str]() if state.observing else {*swapping}
+        giving = set[str]()
         observed = set[str]()
         for outcome in outcomes:
             if outcome.victim is not None:

@@ -195,9 +195,7 @@ class PlanDependencies:
     def measure(self, pods: Collection[Pod]) -> KnownLoad:
         """Return the load with the own use of some pods. This queries the signals, so no lock may be held."""
         measured, at = self.latest()
-        since = self._stale_before()
-        is_confirmed = measured.confirmation is not None and measured.confirmation.covers(pods, since=since)
-        if measured.meter is not None and at < since and not is_confirmed:  # a single run has only one cycle
+        if measured.meter is not None and at < self._stale_before():  # a single run has only one cycle
             try:
                 measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.ledger_store.read()))
             except (ApiError, LedgerUnreadable) as error:

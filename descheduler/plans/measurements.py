@@ -51,30 +51,17 @@ class LastCycle(Protocol):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Confirmation:
-    """The pods (UIDs) whose nodes were read again `at` (monotonic seconds), and had not changed."""
-
-    uids: frozenset[str]
-    at: float
-
-    def covers(self, pods: Collection[Pod], *, since: float) -> bool:
-        """Return whether it is about all of these pods, and no older than `since`."""
-        return self.at >= since and bool(pods) and all(pod.uid in self.uids for pod in pods)
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
 class LoadMeasurements(ExpectedUse):
     """Node scores, pod usage by resource and UID, and the expected use of each workload.
 
     Usage is in cores or base units. The load of a node missing from `standings` is unknown. `idle` names the
-    workloads that use next to no CPU. For the pods of a swap, a `confirmation` keeps old scores usable.
+    workloads that use next to no CPU.
     """
 
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     idle: frozenset[str] = frozenset()
     meter: LoadMeter | None = None
-    confirmation: Confirmation | None = None
 
     def with_use(self, use: Mapping[str, Mapping[str, float]]) -> LoadMeasurements:
         """Return the measurements with the own use of more pods."""

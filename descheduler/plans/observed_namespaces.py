@@ -1,8 +1,8 @@
 """Observed plans beside real ones: what could be done if `enforce` listed more namespaces.
 
 If pods still wait, or kept room is still missing, a second search takes every namespace to be listed. It has a pace of
-its own, and any real request cancels it. Its plan names the namespaces to add. They are enough, but fewer may do. A
-swap that needs an unlisted pod is observed too. Relief for a listed pod that would need one is neither made nor shown.
+its own, and any real request cancels it. Its plan names the namespaces to add. They are enough, but fewer may do.
+Relief for a listed pod that would need an unlisted one is neither made nor shown.
 """
 
 import math

@@ -96,7 +96,7 @@ class PlanLoop:
     def step(self, stop: threading.Event, *, timeout: float) -> PlanningResult | None:
         """Wait for a request and serve it; None if there was none or the loop is backing off."""
         back_off_left = self._back_off_left()
-        # A plan for pending pods that keeps failing must not hold up a swap or relief. A short back-off is always kept.
+        # A plan for pending pods that keeps failing must not hold up relief. A short back-off is always kept.
         skips_back_off = back_off_left > _WAIT and self._has_more_urgent_request()
         if back_off_left > 0 and not skips_back_off:
             stop.wait(min(back_off_left, timeout))

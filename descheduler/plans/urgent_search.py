@@ -1,7 +1,7 @@
 """Looks for a more urgent plan while the running one waits. Only one plan can be in force.
 
 Each request for a more urgent plan is solved on trial. The running plan ends only if that gives a plan, so a pod that
-fits nowhere does not disturb it. A plan for pending pods also makes way for a swap or relief, but only until it has
+fits nowhere does not disturb it. A plan for pending pods also makes way for relief, but only until it has
 evicted a pod.
 """
 
@@ -26,7 +26,7 @@ class RivalSearch:
     def find(self, guard: PlanGuard, *, evicted: bool) -> str | None:
         """Return the trigger of a request that has a plan. The request stays queued, and is served next.
 
-        A plan for pending pods makes way for a swap or relief only until it has `evicted` a pod for them.
+        A plan for pending pods makes way for relief only until it has `evicted` a pod for them.
         """
         policy = self.running.loaded.policy
         queue = self.running.queue

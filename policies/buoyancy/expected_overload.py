@@ -1,4 +1,4 @@
-"""Expected overload of nodes for one additive resource, and how moves, swaps and new pods change it.
+"""Expected overload of nodes for one additive resource, and how moves and new pods change it.
 
 Use is given as rows of scenarios (see `expected_use`) in the resource's own unit, such as cores. Overload, gains and
 prices are shares of a node. These functions know nothing of rails or feasibility: callers pass what is allowed.
@@ -185,24 +185,8 @@ def move_gains(nodes: NodeLoads, source: int, use: Floats) -> Floats:
     return np.where(stays_cool & np.isfinite(gains), gains, -np.inf)
 
 
-def swap_gains(
-    nodes: NodeLoads, source: int, use: Floats, *, partner_use: Floats, partner_nodes: NDArray[np.intp]
-) -> Floats:
-    """Return the fall in expected overload on both nodes, for each pod of `source` (rows) and partner (columns).
-
-    The two pods trade places. The gain is minus infinity in the same cases as in `move_gains`, and unless their
-    difference `matters`.
-    """
-    shift = use[:, None, :] - partner_use
-    there = nodes.load[partner_nodes] + shift / nodes.capacity[partner_nodes, None]
-    after = expected_overload(there, nodes.model, crowding=nodes.crowding[partner_nodes])
-    gains = relief(nodes, source, shift) + nodes.overload[partner_nodes] - after
-    stays_cool = (there[..., 0] <= nodes.model.limit) & (partner_nodes != source)
-    return np.where(stays_cool & matters(nodes, source, shift) & np.isfinite(gains), gains, -np.inf)
-
-
 class Choice(NamedTuple):
-    """The best entry of a table of gains: the pod's row, the destination's or partner's column, and the gain."""
+    """The best entry of a table of gains: the pod's row, the destination's column, and the gain."""
 
     pod: int
     target: int
@@ -210,7 +194,7 @@ class Choice(NamedTuple):
 
 
 def best_choice(gains: Floats, *, prices: Floats | float, allowed: Flags | bool = True) -> Choice | None:
-    """Return the allowed move or swap whose gain exceeds its price by the most, or None if none pays.
+    """Return the allowed move whose gain exceeds its price by the most, or None if none pays.
 
     `prices` and `allowed` broadcast against `gains`. A price is `move_price` times the cost of the pods that move.
     """

@@ -1,4 +1,4 @@
-"""Whether a node keeps its headroom with a pod. Rules, swaps, plans, consolidation and the extender all ask here."""
+"""Whether a node keeps its headroom with a pod. Rules, plans, consolidation and the extender all ask here."""
 
 import math
 from collections.abc import Mapping

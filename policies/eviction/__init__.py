@@ -6,7 +6,6 @@ refuses a move. Read `choosing.py` first: it takes the first candidate that the 
 * `rails/` has the safety checks, and `verdict/` judges a move as a whole.
 * `overload_gain.py` weighs a move by the expected overload that it removes, and `benefit.py` judges it afterwards.
 * `spreading.py` keeps a workload's replicas apart, and notes in the record if it cannot.
-* `swaps.py` finds two pods that should trade places.
 * `slow_starts.py` says how long a replacement may take.
 * `steering.py` says when the steering webhook's preference is not certain enough for a move.
 * `kept_room.py` counts the spare room of `plan.keepRoom`.

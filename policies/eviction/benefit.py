@@ -136,8 +136,8 @@ def _has_cut_overload(benefit: Benefit) -> bool:
 
 def _describe_fall_in_load(record: EvictionRecord) -> str | None:
     """Return a sentence such as `node-2's highest load went from 153% to 52%`, or None if no fall is on record."""
-    # One half of a swap leaves the quieter node. A memory score is not the share that `kubectl top` shows.
-    if record.is_swap or _contended(record) == MEMORY:
+    # A memory score is not the share that `kubectl top` shows.
+    if _contended(record) == MEMORY:
         return None
     seen = record.verification
     before = seen.before.get("headroom")
@@ -307,7 +307,7 @@ def _together(moves: Sequence[EvictionRecord]) -> Iterator[list[EvictionRecord]]
 
 
 def _same_kind_of_plan(record: EvictionRecord, other: EvictionRecord) -> bool:
-    return record.rule == other.rule and ((record.is_swap and other.is_swap) or record.rule in _PLANS_FOR_LOAD)
+    return record.rule == other.rule and record.rule in _PLANS_FOR_LOAD
 
 
 def _undo(

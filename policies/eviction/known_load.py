@@ -2,7 +2,7 @@
 
 When the CPU or memory of all nodes can no longer be read, moves wait for five minutes. A new leader waits too, if its
 predecessor's last cycle could read them. After that, in a single run, or if there never were any readings, repairs,
-restarts and plans go by requests and by the resources that are still measured. Optional moves, swaps and enforced
+restarts and plans go by requests and by the resources that are still measured. Optional moves and enforced
 consolidation do so only if the policy has no signals.
 """
 

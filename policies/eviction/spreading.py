@@ -1,4 +1,4 @@
-"""Keeps a workload's replicas apart in single moves and swaps, and says so if a move could not.
+"""Keeps a workload's replicas apart in single moves, and says so if a move could not.
 
 The record's sentence about lost spread concerns the chosen destination. A held drain has none, because kube-scheduler
 chooses the node, so its record never has the sentence.

@@ -274,16 +274,17 @@ class Plan(Section):
     trigger: Literal["off", "periodic", "stable-queue", "scheduling-failure"] = Field(
         default="off",
         description="When Bayplan computes a plan: never, every `interval`, when the Pending pods have not changed "
-        "for `stableFor`, or as soon as a pod is unschedulable. `off` does not stop swaps or consolidation.",
+        "for `stableFor`, or as soon as a pod is unschedulable. `off` does not stop `relief` or consolidation.",
     )
     mode: Literal["observe", "enforce"] = Field(
         default="enforce",
         description="With `observe`, plans are only shown, even in the namespaces of `enforce`. This does not affect "
-        "swaps or consolidation.",
+        "consolidation.",
     )
     relief: Flag = Field(
         default=False,
-        description="Computes a plan for an overloaded node if no single pod has a node to go to. Needs no `trigger`.",
+        description="If no single move ends an overload, moves other pods out of the way, or lets pods trade places. "
+        "Needs no `trigger`.",
     )
     violations: Flag = Field(
         default=False, description="Computes a plan for a misplaced pod that has no node to go to. Needs no `trigger`."

@@ -160,14 +160,6 @@ class Policy(Section):
         return bool(self.signals.calm_step)
 
     @property
-    def shuffles_swap_order(self) -> bool:
-        """Whether nodes take their turns at swaps in a shuffled order.
-
-        In a fixed order, a stuck node's turn could always fall on a cycle that skips it.
-        """
-        return self.skips_stuck_nodes
-
-    @property
     def plans_on_demand(self) -> bool:
         """Whether load is measured for plans, and a solver is started, only when pods wait."""
         return self.paces_plans and self._plans_asked_for() == ["trigger"]
@@ -652,13 +644,3 @@ def memory_rules(policy: Policy) -> dict[str, MemoryRule]:
     if signal is None or not signal.additive or signal.pod_per != "allocatable":
         return {}
     return {name: rule for name, rule in policy.rules.items() if isinstance(rule, MemoryRule) and rule.enabled}
-
-
-def swapping_rules(policy: Policy) -> frozenset[str]:
-    """Return the names of the policy's rules that may swap pods."""
-    if policy.plan.max_disruptions <= 1:  # a swap takes two
-        return frozenset()
-    rules = policy.rules.items()
-    return frozenset(
-        name for name, rule in rules if isinstance(rule, ExpectedOverloadRule) and rule.enabled and rule.swaps
-    )

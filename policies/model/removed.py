@@ -14,6 +14,7 @@ from policies.model.presets import DEFAULT_PRESET
 _Case = Mapping[str, tuple[object, ...]]
 WRITTEN: Final = "written"  # in a case, any value but none
 _EMPTY: Final[tuple[object, ...]] = (None, [])
+_SWAPS: Final = "rules.expectedOverload.swaps"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +51,11 @@ REMOVED_SETTINGS: Final = (
         ["daemon-sets", "devices", "other-schedulers", "resizes"],
         "unless plan.trigger is off, plans make room for every kind of Pending pod",
         or_if={"plan.trigger": (None, "off", False)},  # Helm reads `off` as false
+    ),
+    RemovedKey(
+        _SWAPS,
+        ({_SWAPS: (True,)}, {"plan.relief": (None, False)}),
+        "plan.relief now lets pods trade places; delete this line, and write `plan: {relief: false}` to forbid that",
     ),
     _always("signals.countUnmeasurableNodes", False, "Fargate, virtual-kubelet and Windows nodes never need metrics"),
     _always(
@@ -100,7 +106,7 @@ def drop_removed_settings(document: YamlDocument) -> Iterator[PolicyProblem]:
 
     `null` is harmless, because that is how Helm's users delete a key.
     """
-    for key in REMOVED_SETTINGS:
+    for key in (*REMOVED_SETTINGS, *_in_renamed_rules(document.data)):
         *above, name = at = tuple(key.path.split("."))
         section = value_at(document.data, tuple(above))
         if not isinstance(section, dict) or name not in section:
@@ -111,6 +117,16 @@ def drop_removed_settings(document: YamlDocument) -> Iterator[PolicyProblem]:
         else:
             document.problems.append(document.problem(at, f"was removed: {key.remedy}"))
         del section[name]
+
+
+def _in_renamed_rules(settings: object) -> Iterator[RemovedKey]:
+    """Yield the key `swaps` for each rule that has the type expectedOverload under another name."""
+    rules = value_at(settings, ("rules",))
+    key = next(key for key in REMOVED_SETTINGS if key.path == _SWAPS)
+    for name in rules if isinstance(rules, dict) else ():
+        if value_at(rules, (name, "type")) == "expectedOverload":
+            path = f"rules.{name}.swaps"
+            yield replace(key, path=path, harmless=({path: (True,)}, *key.harmless[1:]))
 
 
 def _applies(case: _Case, settings: object) -> bool:

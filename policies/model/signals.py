@@ -246,7 +246,7 @@ class Signals(Section):
         gt=0,
         description="How often Bayplan reads metrics and looks for pods to move. Your scrape interval may be longer.",
     )
-    # Above 0, plans for pending pods are prepared on demand, and nodes take their turns at swaps in a shuffled order.
+    # Above 0, plans for pending pods are prepared on demand, and nodes take their turns at relief in a shuffled order.
     calm_step: Seconds = Field(
         default=60.0,
         le=120,

@@ -4,7 +4,7 @@ from typing import Final
 
 from policies.model.policy import Policy
 from policies.values.evictions import EvictionRecord
-from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RELIEF, RULE, SWAP, UNHELD, VIOLATIONS
+from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RELIEF, RULE, UNHELD, VIOLATIONS
 
 # By the type of a rule, or the purpose of a plan.
 _CAUSES: Final = {
@@ -33,7 +33,6 @@ _CAUSES: Final = {
     UNHELD: "a waiting pod needed room",
     KEEP_ROOM: "room was being kept for large pods",
     RELIEF: "pods were rearranged to relieve a busy node",
-    SWAP: "two pods traded places to relieve a busy node",
     VIOLATIONS: "pods were rearranged to meet placement constraints",
     CONSOLIDATION: "pods were packed onto fewer nodes",
 }
@@ -43,8 +42,6 @@ def describe_cause(record: EvictionRecord, policy: Policy) -> str:
     """Return the node that a pod leaves, why, and the rule's name."""
     settings = policy.rules.get(record.rule)
     cause = _CAUSES.get(record.rule if settings is None else settings.type, "the policy asked for it")
-    if record.is_swap:  # its own node may be the calm one
-        cause = _CAUSES[SWAP]
-    elif record.sufferers:
+    if record.sufferers:
         cause = "a neighbour missed its objective there"
     return f"moved off {record.node}: {cause} (rule {record.rule})"

@@ -23,7 +23,7 @@ from policies.plans.reservations import place_for, place_of, remaining_counts, s
 from policies.plans.trimming import victim_is_running
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Refusal, Scope, Victim
-from policies.values.plans import RULE, SWAP, Plan, PlanEntry
+from policies.values.plans import RULE, Plan, PlanEntry
 from policies.values.pods import Pod
 from policies.values.resources import Resources
 
@@ -111,7 +111,6 @@ class _Order:
         self._able = able
         self._surge_only = surge_only
         self._room = TargetRoom(plan, context)
-        self._in_turn = plan.trigger == SWAP  # no solver could find it other moves
         self._awaited: set[str | None] = set()  # the targets that evicted pods wait for
 
     def advance(self, tight: Collection[str | None]) -> tuple[PlanEntry, ...]:
@@ -137,7 +136,7 @@ class _Order:
         if not surge:
             # A workload that has just lost a pod is not fully available.
             self._able -= {other.uid for other in self.waiting if other.workload == step.workload}
-            if self._able and not self._in_turn and self._must_wait(step):
+            if self._able and self._must_wait(step):
                 self._awaited.add(step.target)
         self.waiting.remove(step)
         self._room.take(step)

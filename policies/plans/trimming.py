@@ -26,7 +26,7 @@ from policies.plans.reservations import (
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
-from policies.values.plans import RELIEF, SWAP, Headcount, Plan, PlanEntry, Quota
+from policies.values.plans import RELIEF, Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import Group, Pod
 from policies.values.workload_kinds import traits_of
 
@@ -222,8 +222,8 @@ def find_loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Contro
     if not (spared or strays or withdrawn):
         return PlanLoss(gone=gone, fallen=fallen, dropped=_dropped(plan, counted, ways, ways.reach(receiving)))
     if plan.trigger == RELIEF or plan.entries == plan.disruptions:
-        # These moves are wanted for their own sake. Which of a swap's is, only its purpose knows.
-        receiving |= ways.all.keys() - (() if plan.trigger == SWAP else ways.reach(spared))
+        # These moves are wanted for their own sake.
+        receiving |= ways.all.keys() - ways.reach(spared)
     cleared = ways.reach(receiving)
     needless = [entry for entry in plan.disruptions if entry.source not in cleared]
     dropped = tuple(entry for entry in needless if victim_is_running(entry, cluster))

@@ -66,7 +66,7 @@ class Comparison:
                 if not (observed and self._is_needless(move)):
                     self._add(move)
             elif not (move.pod or observed) and move.measured_at > under_way_since:
-                self._unsettled.add(move.destination)  # such as by the second half of a swap
+                self._unsettled.add(move.destination)  # such as by a later step of a plan
 
     def overloads(self) -> Iterator[_Difference]:
         """Yield the nodes that are overloaded on one side only, under the namespace of their largest moved pod."""

@@ -65,14 +65,14 @@ def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: floa
     lately = as_records(records).recent(after=since, besides=_has_long_grace)
     recent = [record for record in lately if record.effective_at > since and was_proposed_for_load(record)]
     observed = [record for record in recent if record.state is RecordState.OBSERVED and not record.hypothetical]
-    # A listed pod's step is not followed, and half of a swap would gain too much.
-    halves = (record for record in observed if _has_partner(record) and policy.acts_in(record.namespace))
+    # A listed pod's step is not followed, and half of a plan would gain too much.
+    halves = (record for record in observed if record.rule == RELIEF and policy.acts_in(record.namespace))
     halved = {node for record in halves for node in (record.node, record.destination)}
     moves = [record for record in recent if record.counts and not helped_nobody(record)] + [
         record
         for record in observed
         if not policy.acts_in(record.namespace)
-        and not (_has_partner(record) and halved & {record.node, record.destination})
+        and not (record.rule == RELIEF and halved & {record.node, record.destination})
     ]
     # Real moves sort last, so that an observed move never displaces one.
     ranked = sorted(moves, key=lambda record: (record.counts, record.at, record.name))
@@ -82,10 +82,6 @@ def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: floa
 
 def _has_long_grace(record: EvictionRecord) -> bool:
     return record.has_long_grace
-
-
-def _has_partner(record: EvictionRecord) -> bool:
-    return record.is_swap or record.rule == RELIEF
 
 
 def follow_moves(known: Mapping[str, FollowedMove], readings: Readings) -> dict[str, FollowedMove]:
@@ -159,7 +155,7 @@ def _settle(move: FollowedMove, record: EvictionRecord, readings: Readings) -> F
     now = readings.cluster.now
     seen = record.verification
     settled = replace(move, settled_at=now, measured_at=now)
-    steps = 2 if _has_partner(record) else 1  # one pod makes room, and then the other moves
+    steps = 2 if record.rule == RELIEF else 1  # one pod makes room, and then the other moves
     if move.observed and record.destination and now - record.at >= steps * readings.settling_time:
         loads = _loads_at(record)
         use = {

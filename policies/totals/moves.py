@@ -53,7 +53,7 @@ def count_moves(records: Iterable[EvictionRecord]) -> Iterator[Entry]:
 
 def _trouble_of(record: EvictionRecord) -> str:
     """Name what an observed move is for. Nothing moves, so other pods are soon proposed for the same."""
-    if record.verification.before or record.is_swap or record.rule == RELIEF:
+    if record.verification.before or record.rule == RELIEF:
         return f"load/{record.node}"
     if record.is_optional or record.evens_out or record.rule in {RULE, KEEP_ROOM, CONSOLIDATION}:
         return f"{record.rule}/{record.workload or record.pod_uid}"

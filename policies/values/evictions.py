@@ -140,7 +140,6 @@ class _Facts:
     is_optional = _Flag("optional")  # the move evens out requests, or meets a soft constraint better
     evens_out = _Flag("evensOut")  # the pod leaves a pile of its siblings; nothing is wrong with its node
     adds_redundancy = _Flag("evensOut.redundancy")  # that pile was nearly all on one node or in one zone
-    is_swap = _Flag("swap")  # the pod trades places with another
     is_hypothetical = _Flag("hypothetical")
     has_gap = _Flag("gap")  # the eviction leaves its workload without a Ready pod
     was_unready = _Flag("unready")

@@ -23,7 +23,6 @@ word only says that nothing is reserved.
 
 What to do: Change the setting that the message names, or use a layout with the extender.
 """
-SWAP: Final = "swap"  # the trigger of a plan in which two pods trade places
 CONSOLIDATION: Final = "consolidation"  # the trigger of a plan that empties nodes, and the rule in its records
 BLOCKS_FOR: Final = 2.0  # default of plan.blockFor, in seconds
 

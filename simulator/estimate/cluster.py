@@ -20,14 +20,13 @@ _HOST_SKEW: Final = 3  # of kube-scheduler's default spread constraint
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Move:
-    """One eviction. `checked` is the node that the rule had in mind, and `partner` the other pod of a swap."""
+    """One eviction. `checked` is the node that the rule had in mind."""
 
     slot: int
     pod: int
     source: int
     destination: int
     checked: int = NOWHERE
-    partner: int | None = None
 
 
 class Strategy:
@@ -109,19 +108,6 @@ class ModelCluster:
         empty: Flags = self.siblings[self.history.workload[pods]] == 0
         return empty
 
-    def can_swap(self, pods: Indices, partners: Indices) -> Flags:
-        """Return for each pod (rows) and partner (columns) whether each would fit in the other's place."""
-        history = self.history
-        here = self.node[pods]
-        there = self.node[partners]
-        more = history.requests[pods, None] - history.requests[partners]
-        both = (more <= self.free[there] + TOLERANCE) & (-more <= self.free[here, None] + TOLERANCE)
-        room: Flags = np.asarray(both.all(axis=2))
-        if history.allowed is not None:
-            room &= history.allowed[history.workload[pods, None], there]
-            room &= history.allowed[history.workload[partners], here[:, None]]
-        return room
-
     def sum_by_node(self, rows: Floats) -> Floats:
         """Return the sum of the pods' rows on each node."""
         width = rows.shape[1]
@@ -154,18 +140,6 @@ class ModelCluster:
         self._siblings_of(pod)[source] += 1
         self._replace(pod, destination)
         self.moves.append(Move(slot=self.now, pod=pod, source=source, destination=int(self.node[pod]), checked=checked))
-
-    def swap(self, first: int, second: int) -> None:
-        """Replace two pods, each on the other's node."""
-        here = int(self.node[first])
-        there = int(self.node[second])
-        for pod, partner, source, destination in ((first, second, here, there), (second, first, there, here)):
-            self._replace(pod, destination)
-            self.moves.append(
-                Move(
-                    slot=self.now, pod=pod, source=source, destination=destination, checked=destination, partner=partner
-                )
-            )
 
     def _siblings_of(self, pod: int) -> Indices:
         row: Indices = self.siblings[self.history.workload[pod]]

@@ -26,7 +26,7 @@ class Estimate:
         hot_node_time: the share of all node time in which nodes were hot.
         excess: the share of all demand that was above 90% of its node.
         unavoidable_excess: `excess` if load could be spread perfectly evenly. Only more capacity removes it.
-        moves: every eviction; a swap has two.
+        moves: every eviction.
         moves_per_pod_day: evictions per pod and day.
         in_vain: the share of moves without which their two nodes would have had no more excess in the next six hours.
         landed: the share of replacements that landed on the node that was checked, or None if none was checked.
@@ -72,10 +72,9 @@ def _above(demand: Floats) -> Floats:
 
 
 def _was_in_vain(move: Move, cluster: ModelCluster) -> bool:
-    """Return whether the two nodes would have had no more excess, had only this move or swap been left out."""
+    """Return whether the two nodes would have had no more excess, had only this move been left out."""
     span = slice(move.slot, move.slot + round(_JUDGED_FOR / cluster.history.step))
-    moved = cluster.demand[span, move.pod] - (0.0 if move.partner is None else cluster.demand[span, move.partner])
-    moved = moved * np.cumprod(cluster.places[span, move.pod] == move.destination)
+    moved = cluster.demand[span, move.pod] * np.cumprod(cluster.places[span, move.pod] == move.destination)
     nodes = [move.source, move.destination]
     cores = cluster.cores[nodes]
     actual = cluster.node_demand[span, nodes]

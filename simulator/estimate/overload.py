@@ -1,7 +1,5 @@
 """The extender and the rule that lowers expected overload, in the fast model and for CPU alone."""
 
-from typing import Final
-
 import numpy as np
 
 from policies.buoyancy import expected_overload
@@ -26,22 +24,18 @@ from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import Indices
 from simulator.estimate.rails import ModelRails
 
-_PARTNER_NODES: Final = 5  # the nodes with the least expected overload, whose pods are tried in swaps
-_SWAPPED_PODS: Final = 8  # of a hot node, those whose leaving relieves it most
-
 
 class OverloadStrategy(ExtenderStrategy):
-    """Keeps new pods off the nodes at risk of overload, and moves or swaps the pods that lower it most."""
+    """Keeps new pods off the nodes at risk of overload, and moves the pods that lower it most."""
 
-    def __init__(self, policy: Policy, model: RiskModel | None = None, *, swaps: bool = True) -> None:
+    def __init__(self, policy: Policy, model: RiskModel | None = None) -> None:
         super().__init__(policy)
         self.model = model or RiskModel()
-        self._swaps = swaps
         self._rails: ModelRails | None = None
         self._expected: tuple[Floats, Floats] | None = None  # of pods and of nodes, computed when first needed
 
     def act(self, cluster: ModelCluster) -> None:
-        """Give each hot node one move or swap if any pays, the busiest node first."""
+        """Give each hot node one move if any pays, the busiest node first."""
         rails = self._rails = self._rails or ModelRails(cluster, self.policy.eviction)
         self._expected = None
         hot = np.flatnonzero(self.sources(cluster))
@@ -51,8 +45,7 @@ class OverloadStrategy(ExtenderStrategy):
             recent = len(rails.moves_within(expected_overload.PRICE_WINDOW))
             price = expected_overload.move_price(self.model, recent_moves=recent, pods=len(cluster.node))
             pods = self._worth_moving(cluster, source, price=price)
-            if not self._move(cluster, source, rails.evictable(pods), price=price) and self._swaps:
-                self._swap(cluster, source, rails.evictable(pods, together=2)[:_SWAPPED_PODS], rails=rails, price=price)
+            self._move(cluster, source, rails.evictable(pods), price=price)
 
     def sources(self, cluster: ModelCluster) -> Flags:
         """Return the nodes that may give pods: those that are hot now."""
@@ -131,9 +124,9 @@ class OverloadStrategy(ExtenderStrategy):
         )
         return pods[np.argsort(-relief, kind="stable")[: np.count_nonzero(relief > price)]]
 
-    def _move(self, cluster: ModelCluster, source: int, pods: Indices, *, price: float) -> bool:
+    def _move(self, cluster: ModelCluster, source: int, pods: Indices, *, price: float) -> None:
         if not len(pods):
-            return False
+            return
         gains = expected_overload.move_gains(self._nodes(cluster), source, self._use(cluster)[0][pods])
         replicas = cluster.siblings[cluster.history.workload[pods]]
         crowded = replicas >= replicas[:, [source]]
@@ -145,20 +138,3 @@ class OverloadStrategy(ExtenderStrategy):
         choice = expected_overload.best_choice(gains, prices=prices, allowed=allowed)
         if choice is not None:
             cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
-        return choice is not None
-
-    def _swap(self, cluster: ModelCluster, source: int, pods: Indices, *, rails: ModelRails, price: float) -> None:
-        if not len(pods):
-            return
-        nodes = self._nodes(cluster)
-        use = self._use(cluster)[0]
-        cool = np.flatnonzero((nodes.load[:, 0] < self.model.limit) & ~self._congested(cluster))
-        coolest = cool[np.argsort(nodes.overload[cool], kind="stable")[:_PARTNER_NODES]]
-        partners = rails.evictable(np.flatnonzero(np.isin(cluster.node, coolest)), together=2)
-        there = cluster.node[partners]
-        gains = expected_overload.swap_gains(nodes, source, use[pods], partner_use=use[partners], partner_nodes=there)
-        allowed = cluster.can_swap(pods, partners) & cluster.apart(pods)[:, there] & cluster.apart(partners)[:, source]
-        allowed &= np.stack([self.open_nodes(cluster, pod) for pod in pods.tolist()])[:, there]
-        allowed &= np.array([self.open_nodes(cluster, pod)[source] for pod in partners.tolist()], np.bool_)
-        if (choice := expected_overload.best_choice(gains, prices=2 * price, allowed=allowed)) is not None:
-            cluster.swap(int(pods[choice.pod]), int(partners[choice.target]))

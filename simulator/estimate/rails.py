@@ -26,11 +26,11 @@ class ModelRails:
         spare = cluster.replicas[history.workload] > eviction.min_ready_replicas
         self._movable = cluster.movable & (spare | eviction.surge.enabled)
 
-    def evictable(self, pods: Indices, *, together: int = 1) -> Indices:
-        """Return those of the pods that may be evicted now, as one of `together` evictions in the cluster."""
+    def evictable(self, pods: Indices) -> Indices:
+        """Return those of the pods that may be evicted now."""
         allowed = self._movable[pods] & np.array([self._rested(pod) for pod in pods.tolist()], np.bool_)
         for limit in self._eviction.limits:
-            allowed &= self._within(limit, pods, together if limit.scope == "cluster" else 1)
+            allowed &= self._within(limit, pods)
         return pods[allowed]
 
     def moves_within(self, seconds: float) -> list[Move]:
@@ -42,7 +42,7 @@ class ModelRails:
             count -= 1
         return cluster.moves[count:]
 
-    def _within(self, limit: Limit, pods: Indices, more: int) -> Flags:
+    def _within(self, limit: Limit, pods: Indices) -> Flags:
         moves = self.moves_within(limit.window)
         if limit.scope == "node":
             groups = self._cluster.node[pods]
@@ -51,7 +51,7 @@ class ModelRails:
             groups = self._groups[limit.scope][pods]
             used = self._groups[limit.scope][[move.pod for move in moves]]
         allowed = limit.for_size(len(self._cluster.node)).max if limit.scope == "cluster" else limit.max
-        within: Flags = (groups[:, None] == used).sum(axis=1) + more <= allowed
+        within: Flags = (groups[:, None] == used).sum(axis=1) < allowed
         return within
 
     def _rested(self, pod: int) -> bool:

@@ -638,14 +638,6 @@
   - "p.yaml:7: plan.trigger: scope.namespaces.include is set: pods in other namespaces may take reserved capacity, which aborts the plan"
   - "p.yaml:7: plan.trigger: scope.podSelector is not empty: pods that it does not match may take reserved capacity, which aborts the plan"
 
-- name: relief without anything that measures congestion
-  body: |
-    scope: {schedulerNames: [default-scheduler]}
-    plan: {relief: true}
-  warnings:
-  - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.relief: has no effect without signals.resources: load is not measured"
-
 - name: plans with all pods in scope
   body: |
     scope: {schedulerNames: [default-scheduler]}

@@ -54,16 +54,15 @@ def test_move_beyond_a_limit_is_found(cluster, surge, scope, place):
     )
 
 
-@pytest.mark.parametrize(("trigger", "found"), [("periodic", 0), ("swap", 1)])
-def test_plans_have_limits_of_their_own_but_swaps_have_not(cluster, trigger, found):
+def test_plans_have_limits_of_their_own(cluster):
     cluster.deploy("web", "n1", "n1")
     cluster.move("web-0", "n2")
-    cluster.plan("Evicting", trigger, entries=[cluster.uid("web-1")])
+    cluster.plan("Evicting", entries=[cluster.uid("web-1")])
     cluster.move("web-1", "n2")
     cluster.plan("Completed")
 
-    assert len(cluster.findings(single=[Limit("node", 1, 180)])) == found
-    assert len(cluster.findings(plan=[Limit("node", 1, 180)])) == 1 - found
+    assert len(cluster.findings(single=[Limit("node", 1, 180)])) == 0
+    assert len(cluster.findings(plan=[Limit("node", 1, 180)])) == 1
 
 
 def test_rules_own_limit_counts_its_moves_and_its_relief_plans(cluster):

@@ -129,9 +129,9 @@ def test_repair_may_fill_a_node_or_make_it_as_busy_as_the_source(web, api, found
 
 
 @pytest.mark.parametrize(("db", "found"), [(20, 0), (40, 1)])
-def test_swap_may_leave_a_node_overloaded_but_no_busier(db, found):
+def test_an_exchange_may_leave_a_node_overloaded_but_no_busier(db, found):
     cluster = Measured(web=30, api=80, db=db)
-    cluster.plan("Evicting", "swap", entries=[cluster.step("web-0", "n2"), cluster.step("db-0", "n1")])
+    cluster.plan("Evicting", "relief", entries=[cluster.step("web-0", "n2"), cluster.step("db-0", "n1")])
     cluster.move("db-0", "n1")
     cluster.move("web-0", "n2")
 
@@ -141,10 +141,10 @@ def test_swap_may_leave_a_node_overloaded_but_no_busier(db, found):
 def test_each_plan_counts_once_by_its_end():
     cluster = Cluster()
     for uid, phase in (("a", "Evicting"), ("a", "Completed"), ("a", "Completed"), ("b", "Aborted")):
-        body = {"metadata": {"uid": uid}, "spec": {"trigger": "swap"}, "status": {"phase": phase}}
+        body = {"metadata": {"uid": uid}, "spec": {"trigger": "relief"}, "status": {"phase": phase}}
         cluster.tell("PlacementPlan", body)
 
-    assert count_plans(cluster.changes) == {"plans completed (swap)": 1, "plans given up (swap)": 1}
+    assert count_plans(cluster.changes) == {"plans completed (relief)": 1, "plans given up (relief)": 1}
 
 
 def test_nodes_count_while_they_exist():

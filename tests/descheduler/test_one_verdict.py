@@ -15,12 +15,10 @@ from descheduler.solver.solution import Options
 from policies.buoyancy.expected_overload import RiskModel
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.order import under_plan
 from policies.eviction.reservations import reserve_destination
-from policies.eviction.swaps import find_swaps
 from policies.eviction.verdict.destinations import destinations
-from policies.eviction.verdict.intents import CONSOLIDATE, LOAD
+from policies.eviction.verdict.intents import CONSOLIDATE
 from policies.eviction.verdict.judging import recheck
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.eviction.verdict.surge_or_evict import surge_or_evict
@@ -92,33 +90,6 @@ def test_solvers_and_validation_keep_off_them_too(fault):
     assert (validate_plan(plan, built.context), Scene().consolidation()) == (None, ["n2", "n3"])
     assert "n2, the target of default/web-0, is ruled out" in validate_plan(plan, spoiled.context).message
     assert paper.eligible(spoiled.relief(), "web-0") == spoiled.consolidation() == ["n3"]
-
-
-@pytest.mark.parametrize("fault", [None, *SPOILED])
-def test_swap_keeps_off_them_too(fault):
-    partner = make_pod("api-0", node="n2", workload="api")
-    scene = Scene(pods=[partner], **SPOILED.get(fault, {}))
-    leaving = make_candidate(scene.pod, cpu=0.5, gain=OverloadGain("cpu", RiskModel()))
-    measured = {scene.pod.uid: leaving, partner.uid: make_candidate(partner, cpu=0.01)}
-    stuck = Proposal(rule="buoyancy", trouble="", node="n1", candidates=(leaving,))
-
-    swaps = find_swaps([stuck], forecast_cluster(scene.context, scene.standings, ["n1"]), lambda _pods: measured)
-
-    assert [swap.partner.node for swap in swaps] == ([] if fault else ["n2"])
-
-
-@pytest.mark.parametrize(("limit", "count"), [(0.5, 0), (0.89, 1)])
-def test_swap_spares_a_service_beside_the_partner(limit, count):
-    partner, service = (make_pod(f"{name}-0", node="n2", workload=name) for name in ("api", "db"))
-    scene = Scene(pods=[partner, service])
-    leaving = make_candidate(scene.pod, cpu=0.5, gain=OverloadGain("cpu", RiskModel()))
-    measured = {scene.pod.uid: leaving, partner.uid: make_candidate(partner, cpu=0.01)}
-    stuck = Proposal(rule="buoyancy", trouble="", node="n1", candidates=(leaving,))
-    context = replace(scene.context, tolerances=Tolerances(services={workload_of(service): Service(tolerates=limit)}))
-
-    swaps = find_swaps([stuck], forecast_cluster(context, scene.standings, ["n1"]), lambda _pods: measured)
-
-    assert len(swaps) == count
 
 
 @pytest.mark.parametrize(
@@ -285,12 +256,6 @@ def test_every_move_that_a_search_proposes_passes_the_verdict(faults, others, ki
         if not check(built.problem, moved, Options()):  # to a solver, headroom is capacity
             assert validate_plan(to_plan(built, paper.solution(moved), paper.TEMPLATE), built.context) is None
     assert set(scene.consolidation()) <= verdict_allows(scene.pod, CONSOLIDATE)
-
-    leaving = make_candidate(scene.pod, cpu=0.5, gain=OverloadGain("cpu", RiskModel()))
-    measured = {scene.pod.uid: leaving} | {pod.uid: make_candidate(pod, cpu=0.01) for pod in partners}
-    stuck = Proposal(rule="buoyancy", trouble="", node="n1", candidates=(leaving,))
-    swapped = {swap.partner.node for swap in find_swaps([stuck], forecast, lambda _pods: measured)}
-    assert swapped <= verdict_allows(scene.pod, LOAD)
 
 
 _DEMANDS = st.lists(st.floats(0.05, 2.5), min_size=9, max_size=9)

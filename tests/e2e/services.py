@@ -36,13 +36,16 @@ def on_preset(**changes: object) -> dict[str, Any]:
 
 def without_load(**changes: object) -> dict[str, Any]:
     """Return the same for a descheduler alone. It reads no metrics, makes no plans and leaves piled-up pods alone."""
-    alone = on_preset(signals={"source": "none"}, plan={"trigger": "off"}, rules={"evenOut": {"enabled": False}})
+    alone = on_preset(
+        signals={"source": "none"}, plan={"trigger": "off", "relief": False}, rules={"evenOut": {"enabled": False}}
+    )
     return merged(alone, changes)
 
 
 def only_for_load(**changes: object) -> dict[str, Any]:
     """Return the same for plain evictions because of load. It needs no right but to evict."""
-    others = {"plan": {"trigger": "off"}, "rules": {"evenOut": {"enabled": False}}, "drains": {"enabled": False}}
+    plan = {"trigger": "off", "relief": False}
+    others = {"plan": plan, "rules": {"evenOut": {"enabled": False}}, "drains": {"enabled": False}}
     return merged(on_preset(**others, eviction={"surge": {"enabled": False}, "onlySafeMoves": False}), changes)
 
 

@@ -27,6 +27,7 @@ from tests.rights_page import granted
 pytestmark = [pytest.mark.together, pytest.mark.timeout(300)]
 
 REMEDIES = {key.path: key.remedy for key in (*REMOVED_SETTINGS, *REMOVED_CHART_VALUES)}
+SWAPS = "rules.expectedOverload.swaps"
 ALL_KINDS = ["resizes", "other-schedulers", "devices", "daemon-sets"]
 # The removed key, the settings that have it, and whether they are harmless.
 SETTINGS = [
@@ -42,6 +43,9 @@ SETTINGS = [
     ("plan.alsoFor", {"plan": {"alsoFor": ALL_KINDS}}, True),
     ("plan.alsoFor", {"plan": {"alsoFor": []}}, False),
     ("plan.alsoFor", {"plan": {"alsoFor": [], "trigger": "off"}}, True),
+    (SWAPS, {"rules": {"expectedOverload": {"swaps": True}}}, True),
+    (SWAPS, {"rules": {"expectedOverload": {"swaps": False}}}, False),
+    (SWAPS, {"rules": {"expectedOverload": {"swaps": False}}, "plan": {"relief": False}}, True),
     ("signals.countUnmeasurableNodes", {"signals": {"countUnmeasurableNodes": False}}, True),
     ("signals.countUnmeasurableNodes", {"signals": {"countUnmeasurableNodes": True}}, False),
     ("signals.estimatePressure", {"signals": {"estimatePressure": False}}, True),

@@ -85,7 +85,7 @@ def test_other_layouts_ignore_its_values():
         ({"policy": {"steering": {"gates": True}}}, "needs the rights to lift gates"),
         ({"steering": {"gates": True}, "preset": "paper"}, "applies only to surges"),
         ({"policy": {"steering": {"reserveDestination": False}}}, "reserveDestination: expected true"),
-        ({"policy": {"plan": {"relief": True}}}, "policy.plan.relief needs the extender"),
+        ({"policy": {"plan": {"violations": True}}}, "policy.plan.violations needs the extender"),
         ({"policyText": "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"}, "has no bayplan-scheduler"),
         ({"enrolment": ON}, "write `enrolment: {enabled: false}` into values.yaml"),
         ({"steering": ON_HOST | {"port": 10271}, "drains": ON | ON_HOST}, "steering.port: .* 10272, got 10271"),

@@ -65,10 +65,20 @@ def test_an_effective_policy_keeps_its_list_and_loses_only_removed_keys():
         "adaptToSingleRuns",
         "eviction.mode",
         "plan.alsoFor",
+        "rules.expectedOverload.swaps",
         "signals.countUnmeasurableNodes",
         "signals.estimatePressure",
         "steering.sampleNodes",
     }
+
+
+@pytest.mark.parametrize("rule", ["expectedOverload: {", "hot: {type: expectedOverload, "])
+def test_pods_that_were_not_to_be_swapped_trade_places_only_once_the_user_agrees(rule):
+    text = f"preset: {DEFAULT_PRESET}\nrules: {{{rule}swaps: false}}}}\n"
+
+    assert "write `plan: {relief: false}`" in error_of(text)
+    assert not policy_in(text + "plan: {relief: false}").plan.relief
+    assert policy_in(text.replace("false", "true")).plan.relief
 
 
 def test_an_imported_policy_becomes_a_patch_of_its_saved_preset():

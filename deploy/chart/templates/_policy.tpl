@@ -116,8 +116,10 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
     {{- if and (eq $.Values.layout "descheduler") (not ($own.signals).source) -}}
       {{- $_ := set $patch "signals" (dict "source" "none") -}}
     {{- end -}}
-    {{- if and (eq $.Values.layout "descheduler") (not (hasKey ($own.plan | default dict) "trigger")) -}}
-      {{- $_ := set $patch "plan" (dict "trigger" "off") -}}
+    {{- if eq $.Values.layout "descheduler" -}}
+      {{- $plan := dict "trigger" "off" "relief" false -}}
+      {{- range keys ($own.plan | default dict) }}{{ $_ := unset $plan . }}{{ end -}}
+      {{- with $plan }}{{ $_ := set $patch "plan" . }}{{ end -}}
     {{- end -}}
   {{- end -}}
   {{- with .Values.kubelets -}}

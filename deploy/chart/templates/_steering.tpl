@@ -38,7 +38,7 @@
     {{- if not .policy.steering.reserveDestination -}}
       {{- fail "policy.steering.reserveDestination: expected true in the layout webhook, got false. Take the setting out of your policy" -}}
     {{- end -}}
-    {{- range $key, $value := pick .policy.plan "keepRoom" "relief" "violations" -}}
+    {{- range $key, $value := pick .policy.plan "keepRoom" "violations" -}}
       {{- if and $value (ne (toString $value) "off") -}}
         {{- fail (printf "policy.plan.%s needs the extender, and the layout webhook has none: turn it off in the policy, or write another `layout` into values.yaml" $key) -}}
       {{- end -}}

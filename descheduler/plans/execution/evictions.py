@@ -113,7 +113,7 @@ class PlanProgressMonitor:
         seen = self._seen
         if seen is None or seen[0] is not cluster or seen[1] is not self.validated:
             found = self.progress(cluster)
-            abort = found.abort or self.guard.purpose.why_needless(self.guard.plan, cluster)
+            abort = found.abort
             seen = self._seen = cluster, self.validated, replace(found, abort=abort)
         return cluster, seen[2]
 

@@ -26,7 +26,6 @@ from policies.plans.purposes.base import PlanPurpose, RelieveNodes
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import ROOM_LIMITS
 from policies.plans.purposes.registry import PENDING_PODS
-from policies.plans.purposes.swap import SwapPods
 from policies.plans.purposes.violations import MendViolations
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Refusal
@@ -140,20 +139,14 @@ class GivenMoves:
 def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
     """Return the moves if the request has already decided them, or a result if they are outdated. Otherwise None."""
     purpose = question.purpose
-    pods = question.context.cluster.pods
-    if isinstance(purpose, SwapPods):
-        swap = purpose.swap_of(min(question.relief))
-        moves = GivenMoves(targets=swap.targets, surge_only=swap.surge_only)
-        names = {candidate.pod.uid: str(candidate.pod) for candidate in (swap.leaving, swap.partner)}
-    elif isinstance(purpose, EmptyNodes):
-        moves = GivenMoves(targets=purpose.targets, surge_only=purpose.surge_only)
-        names = dict.fromkeys(purpose.targets, f"a pod that moves to empty {purpose.node}")
-    else:
+    if not isinstance(purpose, EmptyNodes):
         return None
-    for uid, name in names.items():
-        if (pod := pods.get(uid)) is None or pod.terminating or pod.ended:
-            return ComputedPlan(why_none=GONE, refusal=Refusal(GONE, f"{name} is gone"))
-    return moves
+    for pod in map(question.context.cluster.pods.get, purpose.targets):
+        if pod is None or pod.terminating or pod.ended:
+            return ComputedPlan(
+                why_none=GONE, refusal=Refusal(GONE, f"a pod that moves to empty {purpose.node} is gone")
+            )
+    return GivenMoves(targets=purpose.targets, surge_only=purpose.surge_only)
 
 
 type Posed = BuiltProblem | ComputedPlan

@@ -22,7 +22,7 @@ def build_for_violations(
     reasons = {uid: misplaced_pod.candidate.reason for uid, misplaced_pod in misplaced.items()}
     built = build(context, measured=measured, resting=resting, misplaced=reasons)
     sites = list(built.problem.sites)
-    # The solver keeps the room of a pod that must leave, as relief needs. Here it is free, so two pods can swap.
+    # The solver keeps the room of a pod that must leave. Here it is free, so two pods can trade places.
     for item in built.problem.items:
         if item.must_leave and item.node is not None:
             site = sites[item.node]

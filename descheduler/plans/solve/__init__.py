@@ -1,7 +1,7 @@
 """Runs the solver on a problem, and turns its answer into a plan.
 
-It evicts nothing. Read `request_solver.py` first. `from_solution.py` converts the checked answer. A swap needs no
-solver, so `from_moves.py` converts it directly.
+It evicts nothing. Read `request_solver.py` first. `from_solution.py` converts the checked answer. Consolidation
+needs no solver, so `from_moves.py` converts it directly.
 
 One problem cannot express everything, so several files solve again:
 

@@ -1,4 +1,4 @@
-"""Turns moves that are already decided, such as those of a swap, into a plan. No solver is involved."""
+"""Turns moves that are already decided, such as those that empty a node, into a plan. No solver is involved."""
 
 from dataclasses import replace
 

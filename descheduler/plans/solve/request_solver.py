@@ -117,7 +117,7 @@ class PlanSolver:
         given = given_moves(question)
         if isinstance(given, ComputedPlan):
             return given
-        if given is not None:  # a swap or a consolidation has chosen its moves already, and needs no solver
+        if given is not None:  # a consolidation has chosen its moves already, and needs no solver
             return plan_given_moves(given, question, template)
 
         began = self.clock.monotonic()

@@ -23,7 +23,7 @@ _UNHELD_RETRIES: Final = 4  # arbitrary
 
 
 def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
-    """Restrict the pods that must surge to nodes that have room now, which rules out swaps.
+    """Restrict the pods that must surge to nodes that have room now, so that no two wait for each other.
 
     A pod that must leave its node may still follow them. Pods that cannot surge at all are kept in place.
     """

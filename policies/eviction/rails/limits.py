@@ -15,7 +15,7 @@ from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal
 from policies.values.formatting import format_count, format_duration
 from policies.values.index import ClusterIndex, bound_node
 from policies.values.indexer import index_by
-from policies.values.plans import RELIEF, RULE, SWAP
+from policies.values.plans import RELIEF, RULE
 from policies.values.pods import Phase, Pod
 from policies.values.records import may_count
 from policies.values.surges import Cause, SurgePhase
@@ -23,7 +23,7 @@ from policies.values.surges import Cause, SurgePhase
 type LimitKey = WorkloadRef | str | None
 """What a limit is counted by: a workload, the name of a namespace or node, or None for the cluster."""
 
-_URGENT_PLANS: Final = frozenset({RULE, RELIEF, SWAP})
+_URGENT_PLANS: Final = frozenset({RULE, RELIEF})
 
 
 def limit_key(limit: Limit, *, workload: WorkloadRef | None, namespace: str, node: str) -> LimitKey:
@@ -216,7 +216,7 @@ def _records(candidate: Candidate, limit: Limit, context: EvictionContext) -> Se
 LIMITS: Final = "limits"
 _WIDTH: Final = {"cluster": 0, "namespace": 1, "node": 2, "workload": 3}
 _KEPT_PART: Final = 5  # arbitrary
-_SWAP_PLACES: Final = 2
+_LEAST_KEPT: Final = 2  # one for load, and one for memory
 
 
 class Allowance(NamedTuple):
@@ -249,7 +249,7 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
     All limits apply at once, and 0 forbids all evictions. Counts come from the EvictionRecords, so they survive
     restarts. Begun surges and evictions with an unknown outcome count; observed ones count only while observing.
 
-    A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart, and the moves
+    A rule's own `limits` count only its evictions and relief plans. Clean-ups are counted apart, and the moves
     of consolidation count only against their own limits. So do paced moves, except that a limit which is stricter than
     the default of its scope binds and counts them too.
 
@@ -307,7 +307,7 @@ def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allow
 
 def urgent_part(most: int) -> int:
     """Return how many places of a limit of `most` are only for urgent moves."""
-    return min(most // 2, max(_SWAP_PLACES, most // _KEPT_PART))
+    return min(most // 2, max(_LEAST_KEPT, most // _KEPT_PART))
 
 
 def kept_places(most: int, candidate: Candidate, context: EvictionContext) -> int:
@@ -321,8 +321,7 @@ def kept_places(most: int, candidate: Candidate, context: EvictionContext) -> in
     part = urgent_part(most)
     if urgency.can_wait:
         return part
-    # Not a swap, which needs two places: other moves may have left no more.
-    single = urgency is Urgency.LOAD and bool(candidate.rule) and context.section == "eviction" and not context.purpose
+    single = urgency is Urgency.LOAD and bool(candidate.rule) and context.section == "eviction"
     return int(single and part > 1 and any(rule.enabled and rule.urgency < urgency for rule in policy.rules.values()))
 
 

@@ -144,9 +144,6 @@ REPAIR: Final = Intent(
 RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
 # Improves the balance or a soft constraint. It can wait, so it has no last resort.
 OPTIONAL: Final = Intent(needs_signals=True, yields_to_relief=True, ignores=Nodes.CAUSING_REPAIRS)
-# The two pods of a swap: one leaves the overloaded node, and its partner goes there in exchange.
-SWAP_LEAVER: Final = LOAD
-SWAP_PARTNER: Final = replace(SWAP_LEAVER, ignores=Nodes.EMPTY | Nodes.TROUBLED | Nodes.CONGESTED)
 _BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR: REPAIR, Urgency.OPTIONAL: OPTIONAL}
 
 # --- Steps of plans ---
@@ -171,11 +168,6 @@ KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM, last_resort=Nodes.
 CONSOLIDATE: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM | Nodes.EMPTY, last_resort=Nodes.SLOW_FOR_A_SERVICE)
 # The search for a consolidation also answers without signals, but its steps wait for them.
 EMPTY_NODE: Final = replace(CONSOLIDATE, needs_signals=True)
-# The steps of a swap that runs as a plan: away from the overloaded node, and to it.
-SWAP_AWAY: Final = Intent(
-    needs_signals=True, ignores=_PLANNED | Nodes.EMPTY | Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE
-)
-SWAP: Final = Intent(ignores=SWAP_AWAY.ignores | SWAP_PARTNER.ignores)
 
 # --- Drains ---
 

@@ -7,7 +7,7 @@
 3. The landing: kube-scheduler places the replacement, and must not be likely to pick a node where it does harm.
 
 `recheck` repeats these checks on fresh state just before the move starts, and keeps the method and the destination.
-`check_move` is for plans and swaps, which bring a destination of their own.
+`check_move` is for plans, which bring a destination of their own.
 """
 
 import math
@@ -114,7 +114,7 @@ def check_move(
     shift: Mapping[str, float],
     freed: Mapping[str, float],
 ) -> Refusal | None:
-    """Judge a destination that a solver or a swap has chosen, by the nodes and the headroom of single moves.
+    """Judge a destination that a solver has chosen, by the nodes and the headroom of single moves.
 
     `shift` is how the destination's scores change before the pod arrives, and `freed` the load that leaves after that.
     """
@@ -145,7 +145,7 @@ def _check_headroom(
     row = forecast.occupancy.rows.row[node]
     scores = {resource: column.item(row) + shift.get(resource, 0.0) for resource, column in forecast.scores.items()}
     added = {resource: column.item(row) for resource, column in forecast.load_of(candidate).items()}
-    # Some moves, such as one half of a swap, may go to a congested node. Only a score that rises counts against them.
+    # One half of an exchange goes to a congested node. Only a score that rises counts against them.
     only_rising = Nodes.CONGESTED in intent.ignores
     for resource, score in scores.items():
         if lacks_headroom({resource: score}, added, policy, freed=freed, only_rising=only_rising):

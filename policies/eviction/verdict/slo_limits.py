@@ -47,7 +47,7 @@ def _cured_by(candidate: Candidate, forecast: ClusterForecast) -> int:
 def check_tolerated(
     candidate: Candidate, node: str, intent: Intent, forecast: ClusterForecast, *, shift: float, freed: float
 ) -> Refusal | None:
-    """Judge one node for a plan or a swap. `shift` and `freed` are CPU use, as in `check_move`."""
+    """Judge one node for a plan. `shift` and `freed` are CPU use, as in `check_move`."""
     if (added := forecast.load_of(candidate).get(CPU)) is None:
         return None
     residents = residents_of(forecast)

@@ -12,11 +12,11 @@ from pydantic import BeforeValidator, SerializeAsAny, ValidationInfo, WrapValida
 from policies.model import rules
 from policies.model.fields import Remark, shown
 from policies.model.rules.base import RuleSettings
-from policies.values.plans import KEEP_ROOM, RELIEF, RULE, SWAP, VIOLATIONS
+from policies.values.plans import KEEP_ROOM, RELIEF, RULE, VIOLATIONS
 
 _NAME: Final = re.compile(r"[a-z]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?")
 # The records of plans carry these in place of a rule's name.
-_OF_PLANS: Final = (RULE, RELIEF, KEEP_ROOM, VIOLATIONS, SWAP)
+_OF_PLANS: Final = (RULE, RELIEF, KEEP_ROOM, VIOLATIONS)
 
 
 def _find_types() -> Iterator[tuple[str, type[RuleSettings]]]:

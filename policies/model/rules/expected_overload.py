@@ -4,7 +4,7 @@ from typing import ClassVar, Final, Literal
 
 from pydantic import Field
 
-from policies.model.fields import Flag, Number
+from policies.model.fields import Number
 from policies.model.rules.base import RuleSettings
 from policies.values.evictions import Urgency
 
@@ -25,4 +25,3 @@ class ExpectedOverloadRule(RuleSettings):
     price: Number = Field(
         default=DEFAULT_PRICE, gt=0, description="The least gain that is worth a move. Raise it for fewer moves."
     )
-    swaps: Flag = Field(default=True, description="Lets two pods trade places if no single move helps.")

@@ -10,7 +10,6 @@ from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.order import under_plan
 from policies.eviction.verdict.intents import EXCHANGE, MAKE_ROOM, PLACE_PENDING, Intent
 from policies.model.policy import Policy
-from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
 from policies.values.plans import RELIEF, RULE, Plan, PlanEntry
 from policies.values.pods import Pod
@@ -86,10 +85,6 @@ class PlanPurpose:
     def is_indivisible(self, plan: Plan) -> bool:
         """Return whether half of a plan would do harm. It then does not expire, and its surges wait for each other."""
         return False
-
-    def why_needless(self, plan: Plan, cluster: Cluster) -> str | None:
-        """Return why a running plan has reached its aim without its remaining steps, if only its purpose can tell."""
-        return None
 
     def check_solution(self, plan: Plan, context: EvictionContext) -> Refusal | None:
         """Return why a plan that was just computed gains nothing, or None."""

@@ -6,7 +6,6 @@ from policies.model.policy import Policy
 from policies.plans.purposes.base import PlacePendingPods, PlanPurpose, RelieveNodes
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import KeepRoomFree
-from policies.plans.purposes.swap import SwapPods
 from policies.plans.purposes.unheld import PlaceUnheldPods
 from policies.plans.purposes.violations import MendViolations
 from policies.values.plans import UNHELD
@@ -19,7 +18,6 @@ PURPOSES: Final[tuple[PlanPurpose, ...]] = (
     RelieveNodes(),
     MendViolations(),
     KEPT_ROOM,
-    SwapPods(),
     EmptyNodes(),
 )
 

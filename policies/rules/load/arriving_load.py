@@ -69,7 +69,7 @@ def overloading_surges(
     pods = seen.cluster.pods
     giving = {record.node for record in records if record.counts and record.left_by > since}  # their samples overstate
     open_surges = as_records(records).where(is_surging)
-    compared = (record for record in open_surges if not record.is_swap and not record.is_correction)
+    compared = (record for record in open_surges if not record.is_correction)
     surges = (record for record in compared if record.verification.node not in giving)
     pairs = ((record, pods.get(record.verification.replacement_uid or "")) for record in surges)
     doubtful = [(record, new) for record, new in pairs if new and _why_worse(record, new, {}, seen)]

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.cluster.schedulers import GKE_SCHEDULER
 from policies.model.loading import load
-from tests.bayplan.assess.clusters import NODES, listed, pod_metrics
+from tests.bayplan.assess.clusters import NODES, listed
 from tests.bayplan.assess.objects import STATIC, WAITING, workload
 from tests.builders import NOW
 from tests.raw import raw_node
@@ -107,11 +107,3 @@ def test_only_pods_that_the_layout_serves_are_said_to_move(assess_file, layout, 
     found = assess_file([*NODES, *workload(scheduler=GKE_SCHEDULER)], f"--layout={layout}")
 
     assert found["mobility"]["movable"] == movable
-
-
-@pytest.mark.parametrize(("layout", "moves"), [("webhook", 0), ("base", 2)])
-def test_the_gain_of_a_swap_is_promised_only_with_the_extender(assess_file, layout, moves):
-    full = [*workload("hot", nodes=["n1"] * 3, cpu=1300), *workload("idle", nodes=["n2"] * 3, cpu=1300)]
-    use = pod_metrics(hot_0=1.33, hot_1=1.33, hot_2=1.33, idle_0=0.1, idle_1=0.1, idle_2=0.1)
-
-    assert assess_file([*NODES[:2], *full, *use], f"--layout={layout}")["estimate"]["moves"] == moves

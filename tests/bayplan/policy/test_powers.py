@@ -28,7 +28,7 @@ def test_a_star_is_said_to_reach_every_namespace(tmp_path):
     assert "What may act, in every namespace in scope that is not protected" in text
     assert "expectedOverload, memory, objectives, soft-slo: pods of bayplan-scheduler and of enrolled" in text
     assert "topologySpread: pods of any scheduler" in text
-    assert "swaps enforce expectedOverload: stop them with rules.expectedOverload.swaps: false" in text
+    assert "plans enforce plan.relief, plan.trigger" in text
     assert "off consolidation permissions needed evict pods, patch pods, delete pods cluster-wide" in text
 
 
@@ -44,10 +44,6 @@ def test_a_list_of_namespaces_narrows_the_rights_over_pods_but_not_over_nodes(tm
 
     assert "delete pods in shop; patch nodes cluster-wide" in check(tmp_path, text)
     assert json.loads(check(tmp_path, text, "-ojson"))["mayAct"]["namespaces"]["include"] == ["shop"]
-
-
-def test_the_advice_switches_swaps_off():
-    assert modes(ENFORCING + "rules: {expectedOverload: {swaps: false}}")["swaps"] == "off"
 
 
 def test_the_descheduler_alone_only_repairs_and_cleans_up():
@@ -74,8 +70,6 @@ def test_plans_are_said_to_be_enforced_exactly_if_the_planner_carries_them_out(e
     text = f"preset: recommended-v2\nenforce: {enforce}\nplan: {{{plan}}}"
     policy = load(text, file="p").policy
 
-    said = [one for name, one in modes(text).items() if name in {"swaps", "plans", "consolidation"} and one != "off"]
+    said = [one for name, one in modes(text).items() if name in {"plans", "consolidation"} and one != "off"]
 
-    assert sorted(one == "enforce" for one in said) == sorted(
-        one.is_enforced(policy) for one in enabled_purposes(policy)
-    )
+    assert {mode == "enforce" for mode in said} == {purpose.is_enforced(policy) for purpose in enabled_purposes(policy)}

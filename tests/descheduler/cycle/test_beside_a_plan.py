@@ -10,13 +10,12 @@ from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Outcome, Proposal, Refusal
-from policies.values.plans import SWAP, Plan, PlanAction, PlanEntry
+from policies.values.plans import Plan, PlanAction, PlanEntry
 from simulator.kube.faults import Before, Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.acts import EVICTIONS, RECORDS
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycle.daily_load import site_of
-from tests.descheduler.cycle.swap_cluster import NODES, PODS
 from tests.descheduler.cycles import hot, refusals
 from tests.descheduler.site import WIDE
 from tests.descheduler.surging import layout, single
@@ -150,32 +149,6 @@ def test_surge_finishes_while_a_plan_runs():
     process.run(after=35)
 
     assert layout(site) == ["n2"]
-
-
-def test_swap_gets_the_limit_before_a_repair():
-    site = site_of(NODES | {"n4": 0.88}, PODS | {"misplaced": ("n4", 0.01)})
-    site.server.put(raw_node("n4", patch={"spec": {"taints": [{"key": "old", "effect": "NoSchedule"}]}}))
-    settings = {
-        "signals": site.policy.signals,
-        "rules": {"expectedOverload": {}, "nodeTaints": {"includedTaints": ["old"]}},
-    }
-    site.policy = make_policy(
-        enforce=["*"], eviction={"limits": [WIDE[0] | {"max": 2}], "misplacedFor": "0s"}, **settings
-    )
-    process = site.process()
-
-    assert refusals(process)["misplaced-0"] == "limits"
-    assert process.queue.peek(SWAP) is not None
-
-
-@pytest.mark.parametrize(("trigger", "asks"), [("consolidation", True), ("periodic", True), ("relief", False)])
-def test_swap_is_requested_during_a_plan_that_it_may_end(trigger, asks):
-    process = site_of(NODES, PODS).process()
-    begin(process, trigger)
-
-    process.run()
-
-    assert (process.queue.peek(SWAP) is not None) is asks
 
 
 def test_pod_that_must_leave_for_memory_is_stranded_before_its_node_is_overloaded():

@@ -35,7 +35,7 @@ def test_newest_request_of_a_trigger_stands_for_all() -> None:
 
 
 def test_requests_are_shown_and_served_by_urgency() -> None:
-    queue, urgent_first = PlanRequestQueue(), ["swap", "periodic", "violations", "keep-room", "consolidation"]
+    queue, urgent_first = PlanRequestQueue(), ["relief", "periodic", "violations", "keep-room", "consolidation"]
     for trigger in reversed(urgent_first):
         queue.ask(PlanRequest(trigger=trigger))
 

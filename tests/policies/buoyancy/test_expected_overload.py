@@ -12,7 +12,6 @@ from policies.buoyancy.expected_overload import (
     is_cluster_overloaded,
     move_gains,
     move_price,
-    swap_gains,
 )
 from policies.buoyancy.expected_use import deviations, expected_use, history_times
 
@@ -68,22 +67,6 @@ def test_dear_pod_stays_if_a_cheap_one_gains_nearly_as_much():
     assert best_choice(gains, prices=np.array([[0.016], [0.004]])).pod == 1
     assert best_choice(gains, prices=0.05) is None
     assert best_choice(gains, prices=0.004, allowed=np.array([[False], [True]])).pod == 1
-
-
-def test_swap_gains_as_much_as_moving_the_difference():
-    loads = nodes([11, 11], [6, 6])
-
-    swap = swap_gains(loads, 0, np.full((1, 2), 5.0), partner_use=np.full((2, 2), 3.0), partner_nodes=np.array([1, 0]))
-
-    assert swap[0].tolist() == pytest.approx([move_gains(loads, 0, np.full((1, 2), 2.0))[0, 1], -np.inf])
-
-
-def test_swap_of_nearly_equal_pods_is_not_allowed_on_a_full_node():
-    loads = nodes([10, 10], [5, 5])
-
-    swap = swap_gains(loads, 0, np.full((1, 2), 2.3), partner_use=np.full((1, 2), 2.0), partner_nodes=np.array([1]))
-
-    assert swap.tolist() == [[-np.inf]]
 
 
 def test_price_rises_with_the_moves_per_pod():

@@ -114,9 +114,9 @@ def test_a_move_that_only_made_room_shares_the_benefit_of_its_plan():
     assert [benefit.removed for benefit in found] == [{"cpu": 10.0}] * 2
 
 
-def test_the_two_moves_of_a_swap_share_its_benefit():
-    swap = {"evidence": {"node.cpu": 1.1, "swap": 1.0}}
-    moves = move("a", **swap), move("b", node="n2", landed_on="n1", **swap)
+def test_the_two_moves_of_an_exchange_share_its_benefit():
+    relief = {"rule": "relief", "evidence": {"node.cpu": 1.1}}
+    moves = move("a", **relief), move("b", node="n2", landed_on="n1", **relief)
 
     found = judged(*moves, pods={"a": 0.4, "b": 0.1}, n1=0.8, n2=0.85)
 

@@ -1,4 +1,4 @@
-"""Moves and swaps keep replicas apart. Nodes have 4 cores and are named after their zone; a1 is overloaded."""
+"""Moves keep replicas apart. Nodes have 4 cores and are named after their zone; a1 is overloaded."""
 
 import math
 from dataclasses import replace
@@ -9,7 +9,6 @@ from policies.buoyancy.expected_overload import RiskModel
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.overload_gain import OverloadGain
-from policies.eviction.swaps import find_swaps
 from policies.eviction.verdict.destinations import search_destinations
 from policies.feasibility.preferences import ZONE
 from policies.values.controls import Controls
@@ -200,40 +199,3 @@ def test_neighbour_keeps_its_third_zone():
     found = destinations_for_objective(loads, ["a1", "b1", "c1"], Tolerances(), sufferers={"uid-api-0": 1.0})
 
     assert found == {"a2"}
-
-
-def swap_partners(loads, big, *partners):
-    """Return the names of the pods that trade places with `big`, which fits on no other node."""
-    context = context_of(loads, big, *partners)
-    shares = {replicas[0].uid: 0.15 for replicas in partners} | {big[0].uid: 0.45}
-    stuck = Proposal(rule="buoyancy", trouble="a1 is hot", node="a1", candidates=(candidate_of(big[0], 0.45),))
-
-    def measure(pods):
-        measured = [candidate_of(pod, shares[pod.uid]) for pod in pods if pod.uid in shares]
-        return {candidate.pod.uid: replace(candidate, gain=None) for candidate in measured}
-
-    swaps = find_swaps([stuck], forecast_cluster(context, make_standings(**loads), ["a1"]), measure)
-    return [swap.partner.pod.name for swap in swaps]
-
-
-def test_swap_keeps_the_second_zone_although_the_coolest_nodes_are_in_the_siblings_zone():
-    coolest = [f"b{number}" for number in range(2, 8)]
-    loads = {"a1": 4.4, "b1": 3.0, "c1": 2.2} | dict.fromkeys(coolest, 2.0)
-    partners = [make_replicas(f"on-{node}", nodes=[node, "b1", "c1"]) for node in (*coolest, "c1")]
-
-    assert swap_partners(loads, make_replicas("big", nodes=["a1", "b1"]), *partners) == ["on-c1-0"]
-
-
-def test_partner_of_a_swap_does_not_give_up_its_second_zone():
-    loads = {"a1": 4.4, "a2": 3.5, "b1": 2.0, "c1": 3.5}
-    big = make_replicas("big", nodes=["a1", "a2"])
-
-    assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "c1"])) == ["small-0"]
-    assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "a2"])) == []
-
-
-def test_partner_of_a_swap_does_not_give_up_its_third_zone():
-    loads = {"a1": 4.4, "a2": 3.5, "b1": 2.0, "c1": 3.5}
-    big = make_replicas("big", nodes=["a1", "a2"])
-
-    assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "a2", "c1"])) == []

@@ -6,7 +6,6 @@ import pytest
 
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load
-from policies.model.policy import swapping_rules
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.rules.windows import TimeWindow
 from policies.rules.registry import BUILDERS, RULES, rules_for
@@ -47,7 +46,6 @@ def test_the_hash_ignores_order_and_defaults_and_survives_a_dump():
         ("dev: {type: tooManyRestarts, treshold: 3}", "rules.dev.treshold: unknown key; did you mean threshold?"),
         ("failedPods: {type: tooManyRestarts}", "expected type failedPods for the rule of that name"),
         ("relief: {type: failedPods}", "the name relief is reserved for plans"),
-        ("swap: {type: failedPods}", "the name swap is reserved for plans"),
         ("memory: {withoutDestination: true}", "expected false, because memory moves a pod only to a better node"),
         ("a/b: {type: failedPods}", "invalid rule name 'a/b'"),
         ("podLifetime: {}", "expected at least one of olderThan, states, conditions and exitCodes"),
@@ -75,8 +73,3 @@ def test_a_window_follows_the_change_to_summer_time(start, end, now, hours):
     window = TimeWindow(days=("Sun",), start=start, end=end, time_zone="Europe/Berlin")
 
     assert window.opens_in(datetime.fromisoformat(now).timestamp()) == hours * 3600
-
-
-@pytest.mark.parametrize(("most", "rules"), [(1, set()), (2, {"expectedOverload"})])
-def test_a_swap_needs_a_plan_of_two_disruptions(most, rules):
-    assert swapping_rules(load(f"preset: recommended-v2\nplan: {{maxDisruptions: {most}}}", file="p").policy) == rules

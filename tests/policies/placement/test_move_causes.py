@@ -24,7 +24,6 @@ def test_every_type_of_rule_has_words():
         ("removed", {}, "the policy asked for it"),
         ("plan", {}, "a waiting pod needed room"),
         ("objectives", {"sufferers": {"uid": 1}}, "a neighbour missed its objective there"),
-        ("buoyancy", {"is_swap": True}, "two pods traded places to relieve a busy node"),
     ],
 )
 def test_the_cause_names_no_other_namespace(rule, facts, words):

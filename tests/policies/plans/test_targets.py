@@ -6,7 +6,8 @@ import pytest
 
 from policies.eviction.known_load import Samples
 from policies.plans.end_state import NO_NODE
-from policies.plans.purposes.registry import PENDING_PODS, purpose_of
+from policies.plans.purposes.base import Exchange, RelieveNodes
+from policies.plans.purposes.registry import PENDING_PODS
 from policies.plans.targets import PlanTargets, with_own_use
 from policies.plans.validation import validate_later_steps
 from policies.scope import workload_of
@@ -35,6 +36,7 @@ PODS = {
 }
 SURGING = {"state": RecordState.INTENT, "surge": Surge(phase=SurgePhase.DETACHED, started_at=NOW, deadline=NOW + 600)}
 AFTER_GUEST = {"guest": "n3", "web": "n2"}
+IN_EXCHANGE = RelieveNodes(exchange=Exchange("n3", excess=0.1))
 AFTER_API = {"api": "n2", "web": "n2"}
 NEW = make_pod("new", workload="api", node="n2", cpu=500, bound_at=NOW - 1)
 
@@ -91,7 +93,7 @@ MOST = {
     "which may be undone": (1.68, {"move": AFTER_GUEST, "records": [taken("guest", **SURGING)], "at_once": True}),
     "unless both go together": (
         2.68,
-        {"move": AFTER_GUEST, "records": [taken("guest", **SURGING)], "at_once": True, "purpose": purpose_of("swap")},
+        {"move": AFTER_GUEST, "records": [taken("guest", **SURGING)], "at_once": True, "purpose": IN_EXCHANGE},
     ),
     "the samples have lost half of it": (2.18, {"move": AFTER_GUEST, "records": [taken("guest")], "gone": ["guest"]}),
     "a replacement is on its way": (0.68, {"move": AFTER_API, "records": [taken("api", destination="n2")]}),

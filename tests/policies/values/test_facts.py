@@ -19,7 +19,6 @@ READS_A_KEY = re.compile(r"\.evidence(\[|\.(get|items|keys)\()|\bin [\w.]+\.evid
         ("is_restart", True, {"action.restart": 1.0}),
         ("is_clean_up", True, {"action.cleanUp": 1.0}),
         ("is_optional", True, {"optional": 1.0}),
-        ("is_swap", True, {"swap": 1.0}),
         ("is_worker", True, {"worker": 1.0}),
         ("has_gap", True, {"gap": 1.0}),
         ("was_unready", True, {"unready": 1.0}),
@@ -53,7 +52,7 @@ def test_a_fact_keeps_its_stored_key(fact, value, stored):
 
 
 def test_what_is_unknown_or_false_is_not_stored():
-    assert as_evidence(is_swap=False, headroom=None) == {}
+    assert as_evidence(is_correction=False, headroom=None) == {}
 
 
 def test_noting_keeps_the_other_facts_and_unknown_keys():

@@ -20,7 +20,7 @@ _BY_LAYOUT = {
         "scope": {"schedulerNames": ["default-scheduler", "gke.io/optimize-utilization-scheduler"]},
         "steering": {"by": "webhook", "reserveDestination": True},
     },
-    "descheduler": {"scope": _DEFAULT_SCHEDULER_ONLY, "plan": {"trigger": "off"}},
+    "descheduler": {"scope": _DEFAULT_SCHEDULER_ONLY, "plan": {"trigger": "off", "relief": False}},
 }
 
 

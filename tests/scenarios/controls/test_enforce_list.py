@@ -215,9 +215,9 @@ def test_only_listed_pods_are_enrolled_and_kept_off_a_hot_node(layout, monkeypat
 
 
 @pytest.mark.parametrize(
-    ("big", "small", "observing"), [("shop", "shop", [False]), ("search", "search", [True]), ("shop", "search", [True])]
+    ("big", "small", "observing"), [("shop", "shop", [False]), ("search", "search", [True]), ("shop", "search", [])]
 )
-def test_only_listed_pods_are_really_swapped(big, small, observing, monkeypatch):
+def test_only_listed_pods_really_trade_places(big, small, observing, monkeypatch):
     with _Teams(nodes=2) as teams:
         teams.add("shop/hog", "n1", uses=5.8, annotations=PINNED)
         teams.add("shop/base", "n2", uses=4, annotations=PINNED)

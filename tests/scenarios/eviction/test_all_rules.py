@@ -97,7 +97,7 @@ def random_constraints(rng, app):
 def undone(records):
     """Yield each pair of moves in which the later takes a pod back, or refills a node that was relieved of load.
 
-    A rule for load may take back a pod that it moved itself, as part of a swap that lowers the overload further.
+    A rule for load may take back a pod that it moved itself, if that lowers the overload further.
     Consolidation outranks the optional moves, which in turn may not refill a node that it took pods off.
     """
     origin = {record.verification.replacement_uid: record for record in records}

@@ -92,7 +92,7 @@ def test_a_relief_plan_leaves_a_busy_worker_until_it_opts_in(worker_nodes):
         shop.deploy("base", "n1", uses=5.8, annotations=PINNED)
         shop.deploy(large, "n1", uses=3, spec=pod_spec(requests={"cpu": "6"}))
         shop.deploy(small, "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
-        shop.enforce(plan={"relief": True}, rules={"expectedOverload": {"swaps": False}})
+        shop.enforce()
         shop.wait(240)
         assert shop.records() == []
 
@@ -280,7 +280,7 @@ def test_every_source_tells_an_idle_worker_from_a_busy_one(monkeypatch, tmp_path
         assert shop.evicted() == ["worker"]
 
 
-def test_a_busy_worker_is_no_partner_for_a_swap(monkeypatch, tmp_path):
+def test_a_busy_worker_is_no_partner_for_an_exchange(monkeypatch, tmp_path):
     setup = Setup("prometheus-15s", "control-plane-host", "Deployment", "none", "overload")
     with Installation(setup, monkeypatch, tmp_path) as shop:
         for node in ("n3", "n4"):

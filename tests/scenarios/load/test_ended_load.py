@@ -13,34 +13,31 @@ from tests.scenarios.drains.views import Desk
 from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
 
 pytestmark = pytest.mark.slow
-RELIEF = {"plan": {"relief": True}, "rules": {"expectedOverload": {"swaps": False}}}
 
 
 def single(shop):
     shop.deploy("web", "n1", uses=3, spec=pod_spec())
-    return {}
 
 
-def swap(shop):
+def exchange(shop):
     shop.deploy("base", "n2", "n3", uses=4, annotations=PINNED)
     shop.deploy("small", "n2", "n3", uses=1, spec=pod_spec())
-    return single(shop)
+    single(shop)
 
 
 def relief(shop):
     shop.deploy("small", "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
     shop.deploy("web", "n1", uses=3, spec=pod_spec(requests={"cpu": "6"}))
-    return RELIEF
 
 
 @pytest.mark.parametrize("ends", [True, False], ids=["ended", "lasting"])
-@pytest.mark.parametrize("kind", [single, swap, relief])
+@pytest.mark.parametrize("kind", [single, exchange, relief])
 def test_pods_move_only_for_load_that_is_still_there(kind, ends):
     with RecommendedShop() as shop:
         shop.deploy("batch", "n1", uses=5.8, annotations=PINNED)
-        settings = kind(shop)
+        kind(shop)
         shop.wait(120)
-        shop.enforce(after=150, **settings)  # the pods come of age 30 s later
+        shop.enforce(after=150)  # the pods come of age 30 s later
         shop.wait(21)
 
         shop.uses("batch", 3.5 if ends else 5.8)

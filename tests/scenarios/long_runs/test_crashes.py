@@ -109,8 +109,8 @@ def test_runs_notice_holds_that_nobody_advances(monkeypatch):
 
 
 @pytest.mark.slow
-def test_interrupted_swaps_leave_no_gap_and_no_plan_open():
-    runs = [run(seed, swaps=True) for seed in (1, 2)]
+def test_interrupted_exchanges_leave_no_gap_and_no_plan_open():
+    runs = [run(seed, relief=True) for seed in (1, 2)]
 
     assert [finding for one in runs for finding in one.findings] == []
-    assert any(name.startswith("swaps") for one in runs for name in one.counts)
+    assert any(name.startswith("plans") for one in runs for name in one.counts)

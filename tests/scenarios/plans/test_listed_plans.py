@@ -199,7 +199,7 @@ def test_room_for_an_unlisted_pod_that_must_leave_is_only_observed(tmp_path, pur
         if purpose == "violations":
             taints = {"spec": {"taints": [{"key": "retiring", "effect": "NoSchedule"}]}}
             teams.server.put(merged(teams.server.all("nodes")[0], taints))
-        teams.start("shop", plan={purpose: True}, rules={"expectedOverload": {"swaps": False}})
+        teams.start("shop", plan={purpose: True})
         before = teams.server.all("pods")
 
         assert teams.until(teams.plans, 420), teams.report()["status"]["lastRun"]
@@ -256,9 +256,9 @@ def test_room_that_only_unlisted_pods_can_free_is_observed(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("listed", "observing"), [((), [True]), (("search",), [True]), (("shop",), [True]), (("shop", "search"), [False])]
+    ("listed", "observing"), [((), [True]), (("search",), [True]), (("shop",), []), (("shop", "search"), [False])]
 )
-def test_a_swap_needs_both_namespaces(teams, listed, observing):
+def test_an_exchange_needs_both_namespaces(teams, listed, observing):
     teams.add("shop/hog", "n1", cpu=4, uses=5.8, annotations=PINNED)
     teams.add("shop/base", "n2", cpu=4, uses=4.2, annotations=PINNED)
     teams.add("shop/big", "n1", cpu=1, uses=3)
@@ -266,7 +266,7 @@ def test_a_swap_needs_both_namespaces(teams, listed, observing):
     teams.start(*listed)
     teams.run(150)
 
-    assert [(plan.trigger, plan.observing) for plan in teams.plans()] == [("swap", one) for one in observing]
+    assert [(plan.trigger, plan.observing) for plan in teams.plans()] == [("relief", one) for one in observing]
     assert sorted(teams.evicted()) == ([] if all(observing) else ["big", "small"])
 
 

@@ -20,8 +20,8 @@ GIB = 2**30
 ARCH = "kubernetes.io/arch"
 SINGLE_MOVES = ["load", "memory", "repair", "optional"]
 PLANS = {
-    "swap": {},
-    "relief": {"relief": True},
+    "exchange": {},
+    "relief": {},
     "pending": {},
     "violations": {"violations": True},
     "kept room": {"keepRoom": [{"requests": {"cpu": 7}}]},
@@ -47,14 +47,14 @@ class Site(RecommendedShop):
         super().__init__(nodes=4)
         self.kind = kind
         for name in ("n1", "n2", "n3", "n4"):
-            takes_guest = name != ("n3" if kind == "swap" else "n1")
+            takes_guest = name != ("n3" if kind == "exchange" else "n1")
             self.edit(name, metadata={"labels": {ARCH: "amd64", "guests": str(takes_guest)}})
         self.deploy("api", "n1", *["n4"] * 4, uses=0.1, spec=pod_spec(requests={"cpu": "2"}))
         self.deploy("resident", "n2", uses=1, requests=5.5, annotations=PINNED)
         self.deploy("full", "n3", uses=0.2, requests=6.5, annotations=PINNED)
         self.cluster.loads.surges[self.name_of("api", "n1")] = Profile(cores=3.4, cache=0, bandwidth=0, sways=0)
         self.grow("api", "n1", gib=10)
-        if kind in {"load", "swap", "relief", "memory"}:
+        if kind in {"load", "exchange", "relief", "memory"}:
             self.deploy("hog", "n1", uses=1 if kind == "memory" else 5, annotations=PINNED)
             self.grow("hog", "n1", gib=21 if kind == "memory" else 1)
         if kind == "pending":
@@ -142,7 +142,7 @@ def test_spoiled_between_two_steps(kind, spoiler):
 
         # The rule that asked for a plan may still repair by itself.
         assert site.moved_busy_pod() is (kind == "violations" and ("repair", spoiler) in LAST_RESORTS)
-        assert kind != "swap" or site.places("guest") == {"n2": 1}  # half a swap would add to the overload
+        assert kind != "exchange" or site.places("guest") == {"n2": 1}  # half an exchange would add to the overload
 
 
 @pytest.mark.slow
@@ -187,7 +187,7 @@ def test_no_plan_begins_while_its_pods_cannot_be_measured(kind, failing):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "query", "cores"),
-    [("pending", "", 6), ("pending", "cpu.node", 6), ("pending", "", 1), ("swap", ".pod", 1)],
+    [("pending", "", 6), ("pending", "cpu.node", 6), ("pending", "", 1), ("exchange", ".pod", 1)],
 )
 @pytest.mark.expects_blind("timed out", "recent pod usage could not be read")
 def test_a_plan_waits_out_a_short_outage_between_two_steps(kind, query, cores, failing):

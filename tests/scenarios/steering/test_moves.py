@@ -134,7 +134,7 @@ def test_descheduler_lifts_the_gate_of_a_webhook_that_died(site):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("surges", [True, False])
-def test_pods_swap_only_by_surges(site, surges):
+def test_pods_trade_places_only_by_surges(site, surges):
     site.server.remove("nodes", "busy")
     site.deploy("hog", ["hot"], cores=4, uses=5.8, pinned=True)
     site.deploy("base", ["calm"], cores=4, uses=4.3, pinned=True)

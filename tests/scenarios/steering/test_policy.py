@@ -16,7 +16,6 @@ from tests.simulator.scenarios.trials import run, shipped
     [
         ({"steering": {"by": "extender", "gates": True}}, "only the webhook sets gates"),
         ({"steering": {"reserveDestination": False}}, "needs steering.reserveDestination: true"),
-        ({"plan": {"relief": True}}, "need the extender to reserve room"),
         ({"plan": {"violations": True}}, "need the extender to reserve room"),
         ({"plan": {"keepRoom": [{"requests": {"cpu": "5"}}]}}, "need the extender to reserve room"),
     ],

@@ -110,15 +110,6 @@ def test_the_policys_limits_space_out_the_moves(rule):
     assert [move.slot for move in found.moves] == [1, 4]
 
 
-def test_pods_are_swapped_where_requests_leave_no_room():
-    cluster = history([5, 5, 1, 1], [0, 0, 1, 1], requests=[5, 5, 5, 5])
-
-    found = estimate(cluster, OverloadStrategy(RECOMMENDED))
-
-    assert [(move.source, move.destination) for move in found.moves] == [(0, 1), (1, 0)]
-    assert found.hot_pod_time == 0
-
-
 def test_a_move_after_a_single_spike_is_in_vain():
     cluster = history([2, 4, 4], [0, 0, 1])
     cluster.demand[3, 0] = 6

@@ -192,10 +192,6 @@ policy check policy.yaml --output json:
         mode: 'off'
         by: []
         detail: ''
-      - name: swaps
-        mode: 'off'
-        by: []
-        detail: ''
       - name: plans
         mode: 'off'
         by: []

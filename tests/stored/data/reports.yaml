@@ -516,7 +516,7 @@ policy check policy-4ea31606.yaml -o json:
     policy.rules.expectedOverload.scope.nodeSelector.matchExpressions: list, policy.rules.expectedOverload.scope.ownerKinds.include: list, policy.rules.expectedOverload.scope.ownerKinds.exclude: list,
     policy.rules.expectedOverload.scope.minReplicas: number, policy.rules.expectedOverload.scope.minPodAge: text, policy.rules.expectedOverload.scope.onlyWithPdb: true
       or false, policy.rules.expectedOverload.limits: list, policy.rules.expectedOverload.windows: list, policy.rules.expectedOverload.withoutDestination: true or
-      false, policy.rules.expectedOverload.price: number, policy.rules.expectedOverload.swaps: true or false, policy.rules.nodeTaints.type: text, policy.rules.nodeTaints.enabled: true
+      false, policy.rules.expectedOverload.price: number, policy.rules.nodeTaints.type: text, policy.rules.nodeTaints.enabled: true
       or false, policy.rules.nodeTaints.scope.namespaces.include: list, policy.rules.nodeTaints.scope.namespaces.exclude: list, policy.rules.nodeTaints.scope.namespaceSelector.matchExpressions: list,
     policy.rules.nodeTaints.scope.podSelector.matchExpressions: list, policy.rules.nodeTaints.scope.nodeSelector.matchExpressions: list, policy.rules.nodeTaints.scope.ownerKinds.include: list,
     policy.rules.nodeTaints.scope.ownerKinds.exclude: list, policy.rules.nodeTaints.scope.minReplicas: number, policy.rules.nodeTaints.scope.minPodAge: text, policy.rules.nodeTaints.scope.onlyWithPdb: true

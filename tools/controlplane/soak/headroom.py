@@ -13,7 +13,7 @@ from operator import attrgetter
 from typing import Final, NamedTuple
 
 from controlplane.findings import Finding, Violation
-from controlplane.soak.moves import SWAP, AuditedMove, clock
+from controlplane.soak.moves import RELIEF, AuditedMove, clock
 
 _ROUNDING: Final = 1e-6
 
@@ -97,11 +97,12 @@ class _Measurements:
         return found
 
     def limit(self, move: AuditedMove, resource: str) -> float:
-        """Return the most that the destination may have. A swap need not cure the node that it relieves."""
+        """Return the most that the destination may have. In an exchange, it need only get no busier."""
         if move.plan is None and move.rule in self.rules.repairs:
             return max(1.0, *(self._peak(move.source, one, move) for one in self.rules.full))
-        swaps = move.plan is not None and move.plan["spec"]["trigger"] == SWAP
-        return max(1.0 - self.rules.keep, self._peak(move.target, resource, move) if swaps else 0.0)
+        spec = move.plan["spec"] if move.plan else {}
+        sources = {entry.get("source") for entry in spec["entries"]} if spec.get("trigger") == RELIEF else set()
+        return max(1.0 - self.rules.keep, self._peak(move.target, resource, move) if move.target in sources else 0.0)
 
     def _index(self, at: float) -> int:
         return bisect_right(self.samples, at, key=attrgetter("at"))

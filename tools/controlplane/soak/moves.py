@@ -18,7 +18,7 @@ from controlplane.surges import is_marked_for_drain
 SINGLE: Final = "single"
 PLAN: Final = "plan"
 CONSOLIDATION: Final = "consolidation"
-SWAP: Final = "swap"
+RELIEF: Final = "relief"
 NO_RULE: Final = "no rule"
 _MEMORY_RULE: Final = "memory"
 _FOR_RULE: Final = "forRule."
@@ -132,7 +132,7 @@ class _Tracer:
         record = self.records.get(metadata["uid"], {})
         rule, evidence = record.get("rule", NO_RULE), record.get("evidence") or ()
         plan, entry = self._find_plan(metadata["uid"])
-        planned = plan is not None and plan["spec"]["trigger"] != SWAP  # a swap counts as two single moves
+        planned = plan is not None
         pods = (body for (kind, _, _), body in self.state.objects.items() if kind == "Pod")
         departing = (one for one in pods if not is_active_pod(one) or one["metadata"]["uid"] in self.surging)
         workload = self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"])

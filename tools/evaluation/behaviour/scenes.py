@@ -198,7 +198,7 @@ def memory(stage: Stage, dice: random.Random) -> None:
     _play(stage, dice, 180)
 
 
-def swap(stage: Stage, dice: random.Random) -> None:
+def exchange(stage: Stage, dice: random.Random) -> None:
     """A busy pod fits on the other node only in exchange for a small one."""
     add_nodes(stage, dice, 2)
     stage.deploy("hog", ["n1"], cores=4, uses=dice.uniform(5.6, 5.9), pinned=True)
@@ -239,7 +239,7 @@ def relief(stage: Stage, dice: random.Random) -> None:
     if dice.randrange(3) == 0:
         stage.taint("n1", "reserved")
         stage.set_load("hog", 1)
-    rules = {"rules": {"expectedOverload": dice.choice(({"swaps": False}, {"enabled": False}))}}
+    rules = {"rules": {"expectedOverload": {"enabled": dice.choice((True, False))}}}
     _play(stage, dice, 140, rules, {"plan": {"relief": True, "violations": True}}, _SURGES)
 
 
@@ -332,7 +332,7 @@ SCENES: Final[Sequence[Scene]] = (
     preferences,
     load,
     memory,
-    swap,
+    exchange,
     pending,
     relief,
     kept_room,

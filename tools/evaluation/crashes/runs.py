@@ -43,11 +43,12 @@ _APPS: Final = tuple(f"app-{number}" for number in range(8))
 _CORES: Final = 4
 _TICK: Final = 2.5  # seconds by which watches and kube-scheduler may lag; polling them is most of the cost
 _PLAN_TICK: Final = 1.0  # a plan stops unless it sees the extender renew its Lease every few seconds
-_SWAP_WRITES: Final = 30  # between two failures at most; a whole swap takes about 20
+_PLAN_WRITES: Final = 30  # between two failures at most; a whole plan takes about 20
 _TROUBLE: Final = 120.0  # seconds in which deschedulers fail and surges are disturbed
 _LANDING_TIMEOUT: Final = 40
 _LIMITS: Final = {"workload": 1, "node": 2, "cluster": 3}
 _WINDOW: Final = 60
+_SHARED_WITH_PLANS: Final = ("limits", "minPodAge", "coolDown")
 _AUDITED: Final = frozenset({"Pod", "ReplicaSet", "Deployment", "PodDisruptionBudget"})
 # A surge may outlast its deadline by the outages of several deschedulers in a row.
 _LONGEST_SURGE: Final = _LANDING_TIMEOUT + 4 * LONGEST_OUTAGE
@@ -93,16 +94,16 @@ class _History:
 
 
 @excusing(*EXPLAINED_BY_DEATH)
-def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> CrashRun:
+def run(seed: int, *, relief: bool = False, full_capacity: bool = False) -> CrashRun:
     """Run until the trouble has passed and the cluster is at rest, then audit all that happened.
 
-    With `swaps`, destinations are reserved, and the other nodes are so busy that most pods must trade places.
-    Even seeds hold drains, except with `swaps`, which those would crowd out.
+    With `relief`, destinations are reserved, and the other nodes are so busy that most pods must trade places.
+    Even seeds hold drains, except with `relief`, which those would crowd out.
     Every other one of them sets `drains.fullCapacity`, under which more pods are held; with `full_capacity`, all do.
     """
-    holding, full = seed % 2 == 0 and not swaps, full_capacity or seed % 4 != 0
-    policy, tick = partial(_policy, swaps=swaps, drains=holding, full_capacity=full), _PLAN_TICK if swaps else _TICK
-    most_writes = _SWAP_WRITES if swaps else MOST_WRITES
+    holding, full = seed % 2 == 0 and not relief, full_capacity or seed % 4 != 0
+    policy, tick = partial(_policy, relief=relief, drains=holding, full_capacity=full), _PLAN_TICK if relief else _TICK
+    most_writes = _PLAN_WRITES if relief else MOST_WRITES
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     loads, pace = DemandModel(profiles={}), SolvePace(resident=False)
     with closing(SimulatedCluster(seed=seed, machine=Machine(cores=_CORES), loads=loads, solve_pace=pace)) as cluster:
@@ -114,8 +115,8 @@ def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> Crash
         kubelets = Kubelets(start_after=2.0, gets_ready=disturbances.gets_ready)
         others = kubelets, DisruptionController(), QuotaController(), cluster.kube_scheduler
         server.replace_controllers(history, disturbances, *workloads, *others)
-        _populate(cluster, dice, cores=(2.1, 2.1, 0.0, 0.0) if swaps else (1.4,) * 4)
-        if swaps:
+        _populate(cluster, dice, cores=(2.1, 2.1, 0.0, 0.0) if relief else (1.4,) * 4)
+        if relief:
             _fill_calm_nodes(cluster, dice)
         cluster.install_extender(policy())
         for app in dice.sample(_APPS, 2):
@@ -143,7 +144,7 @@ def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> Crash
     findings = tuple(one.text for one in (*audit.violations, *holds.findings, *unfinished))
     counts = Counter(map(_describe, audit.surges))
     counts += autoscalers.counts + Counter("replacements evicted" for one in audit.surges for _ in one.withdrawn)
-    counts += _count_moves(server) if swaps else Counter()
+    counts += _count_moves(server) if relief else Counter()
     counts += holds.counts + drainer.counts + drainer.webhooks.counts if drainer.webhooks else Counter()
     return CrashRun(seed, findings, counts + deschedulers.counts + disturbances.counts)
 
@@ -178,11 +179,11 @@ def _unfinished(server: ApiServer) -> Iterator[Finding]:
 
 
 def _count_moves(server: ApiServer) -> Counter[str]:
-    """Count the swaps by their end, and the reserved moves by where their replacements landed."""
+    """Count the plans by their end, and the reserved moves by where their replacements landed."""
     plans, records = map(decode_plan, server.all("placementplans")), map(decode_record, server.all("evictionrecords"))
-    swaps = Counter(f"swaps {plan.phase.lower()}" for plan in plans if not plan.observing)
+    ends = Counter(f"plans {plan.phase.lower()}" for plan in plans if not plan.observing)
     landings = (landed_on(one, one.verification) for one in records if one.reserved_for is not None)
-    return swaps + Counter(f"reserved moves landed on: {node}" for node in landings if node is not None)
+    return ends + Counter(f"reserved moves landed on: {node}" for node in landings if node is not None)
 
 
 def _rules(users: frozenset[str], held: frozenset[str]) -> AuditRules:
@@ -249,7 +250,7 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
 
 @cache
 def _policy(  # the settings that vary
-    *, enforces: bool = True, paused: bool = False, surges: bool = True, swaps: bool, drains: bool, full_capacity: bool
+    *, enforces: bool = True, paused: bool = False, surges: bool = True, relief: bool, drains: bool, full_capacity: bool
 ) -> PolicyFile:
     cpu = {"node": "schedstat", "pod": "pod_cpu", "age": "node_age", "podAge": "pod_age", "podPer": "allocatable"}
     eviction = {
@@ -260,7 +261,7 @@ def _policy(  # the settings that vary
         "readyFor": "5s",
         "landingTimeout": f"{_LANDING_TIMEOUT}s",
         "coolDown": {"initial": "30s", "max": "1m"},
-        "minRelief": "50%" if swaps else "0%",
+        "minRelief": "50%" if relief else "0%",
     }
     signals = {
         "prometheus": {"url": "http://prometheus.invalid"},
@@ -283,6 +284,7 @@ def _policy(  # the settings that vary
             "deadline": f"{_HOLDS.deadline}s",
             "longDeadline": f"{_HOLDS.long_deadline}s",
         }
-    if swaps:
+    if relief:
         policy |= {"rules": {"expectedOverload": {}}, "steering": {"reserveDestination": True}}
+        policy["plan"] = {"relief": True, "eviction": {key: eviction[key] for key in _SHARED_WITH_PLANS}}
     return policy_file(yaml.safe_dump(policy))

@@ -7,7 +7,7 @@ from controlplane.observer import ObjectRevision
 
 
 def count_plans(changes: Sequence[ObjectRevision]) -> Counter[str]:
-    """Count the real plans, swaps included, by trigger and by whether they were completed."""
+    """Count the real plans by trigger and by whether they were completed."""
     plans = {one.body["metadata"]["uid"]: one.body for one in changes if one.kind == "PlacementPlan"}
     real = (one for one in plans.values() if one["spec"].get("mode") != "observe")
     ends = (((one.get("status") or {}).get("phase"), one["spec"]["trigger"]) for one in real)

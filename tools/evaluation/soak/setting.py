@@ -33,7 +33,6 @@ _RULES: Final[Raw] = {
 _OPTIONAL: Final[Raw] = {
     "rules": FURTHER_RULES | _RULES,
     "plan": {
-        "relief": True,
         "violations": True,
         "keepRoom": [{"requests": {"cpu": "5", "memory": "5Gi"}}],
         "consolidation": {"mode": "enforce", "nodeSelector": {"matchLabels": {"pool": "elastic"}}},
@@ -42,7 +41,7 @@ _OPTIONAL: Final[Raw] = {
 _BY_WEBHOOK: Final[Raw] = {
     "steering": {"by": "webhook"},
     "scope": {"schedulerNames": ["default-scheduler"]},
-    "plan": dict.fromkeys(("relief", "violations", "keepRoom")),  # as the preset has them
+    "plan": dict.fromkeys(("violations", "keepRoom")),  # as the preset has them
 }
 STEERINGS: Final[Mapping[str, Raw]] = {
     "extender": {},

@@ -114,8 +114,8 @@ class DecisionRecorder:
             if not record.uses_limits:
                 continue
             second, at_risk = self._record_began[uid]
-            # In a swap, one of the two pods leaves a safe node to make room for the other.
-            has_risk = record.node in at_risk or (record.is_swap and record.destination in at_risk)
+            # In a relief plan, pods leave safe nodes to make room for one that is at risk.
+            has_risk = record.node in at_risk or (record.rule == plans.RELIEF and bool(at_risk))
             move = Move(
                 second=second,
                 pod=record.pod,

@@ -1,6 +1,6 @@
 """Draws clusters with one overloaded node that only moves between several nodes can cure.
 
-The search that accepts a cluster knows nothing of swaps or of the solver. It tries every sequence of a few moves.
+The search that accepts a cluster knows nothing of the solver. It tries every sequence of a few moves.
 """
 
 from collections.abc import Iterator

@@ -26,7 +26,7 @@ from simulator.kube.writes import Writer
 from sources.kube.custom_resources import decode_plan
 
 _SEEDS: Final = {"room to surge": 12, "no room to surge": 4, "recorded": 3}  # by kind of cluster
-_ARMS: Final = ("single moves", "swaps", "relief")
+_ARMS: Final = ("single moves", "relief")
 _VARIANTS: Final = (("stock", "none"), *product(_ARMS, ("extender", "webhook")))
 _DRAWN_SLOTS: Final = 3  # of five minutes
 _RECORDED_SLOTS: Final = 12
@@ -36,7 +36,6 @@ _RECORDED: Final = ClusterKind(nodes=6, pods_per_node=10, requested=REQUESTED, p
 def policy_of(arm: str, layout: str) -> Policy:
     """Return the preset as an arm other than stock has it."""
     changes = {"plan": {"relief": arm == "relief"}, "steering": {"by": layout}}
-    changes["rules"] = {"expectedOverload": {"swaps": arm == "swaps"}}
     return load(yaml.safe_dump({"preset": DEFAULT_PRESET, **changes}), file=arm).policy
 
 
@@ -109,7 +108,7 @@ def _rows(results: ResultSet) -> Iterator[list[str]]:
                 layout,
                 f"{sum(own.values('ended')):.0f} of {len(own)}",
                 f"{mean_interval(own.values('overloaded_node_time')):.1f}",
-                f"{change:+.1f}" if arm in _ARMS[1:] else "",
+                f"{change:+.1f}" if arm == "relief" else "",
                 f"{mean_interval(own.values('hot_pod_time')):.1f}",
                 f"{mean_interval(own.values('moves')):.1f}",
             ]

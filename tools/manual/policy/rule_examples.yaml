@@ -2,7 +2,7 @@
 memory: |
   memory: {after: 2m}
 expectedOverload: |
-  expectedOverload: {swaps: false}
+  expectedOverload: {price: 0.05}
 nodeTaints: |
   nodeTaints: {excludedTaints: [example.com/maintenance]}
 nodeAffinity: |

@@ -22,8 +22,7 @@ from descheduler.plans.execution.surges import PlanSurges
 from descheduler.plans.outcome import StopReason
 from policies.eviction.known_load import Samples
 from policies.model.eviction import Steering
-from policies.plans.purposes.base import PlacePendingPods
-from policies.plans.purposes.registry import purpose_of
+from policies.plans.purposes.base import Exchange, PlacePendingPods, RelieveNodes
 from policies.values.controls import Pause
 from policies.values.evictions import RecordState, Refusal
 from policies.values.surges import Surge, SurgePhase
@@ -255,16 +254,19 @@ def test_giving_back_reports_whether_every_surge_is_undone(guard, monkeypatch):
     assert part.calls == [f"a not-created: the plan {guard.plan.name} goes on without it: why"]
 
 
-def test_pods_of_a_swap_go_in_order_once_all_are_replaced(site, guard, monkeypatch):
+PURPOSES = {"plan": RelieveNodes(), "exchange": RelieveNodes(exchange=Exchange("n2", excess=0.1))}
+
+
+def test_pods_of_an_exchange_go_in_order_once_all_are_replaced(site, guard, monkeypatch):
     def refusal(purpose, pod, **phases):
-        run = Followed(replace(guard, requested_for=purpose_of(purpose)), monkeypatch, **phases)
+        run = Followed(replace(guard, requested_for=PURPOSES[purpose]), monkeypatch, **phases)
         run.surges.advance()
         return run.recheck(make_candidate(make_pod(pod)), guard.deps.ledger_store.read()).message
 
     by_the_rails = "the cluster does not show default/a as detached"
-    assert refusal("plan", "a") == refusal("swap", "a", b="Landed") == by_the_rails
-    assert refusal("swap", "a") == "the replacement of default/b is not Ready yet"
-    assert refusal("swap", "b", a="Landed") == "default/a is evicted first"
+    assert refusal("plan", "a") == refusal("exchange", "a", b="Landed") == by_the_rails
+    assert refusal("exchange", "a") == "the replacement of default/b is not Ready yet"
+    assert refusal("exchange", "b", a="Landed") == "default/a is evicted first"
     abort(site)
     assert "abort requested" in refusal("plan", "a")
     site.server.faults.add(Unconnected(), path="/api/v1/*", user="a", times=99)
@@ -326,8 +328,8 @@ def test_only_open_surges_are_spared(guard, monkeypatch):
     assert (run.calls, [*run.surges.open]) == (["a plan-ended: no pod needs its room any more"], [second])
 
 
-@pytest.mark.parametrize(("purpose", "expected"), [("swap", ("measured", ["a"])), ("plan", (None, []))])
-def test_other_half_of_a_swap_is_judged_by_new_load_and_with_this_surge(guard, monkeypatch, purpose, expected):
+@pytest.mark.parametrize(("purpose", "expected"), [("exchange", ("measured", ["a"])), ("plan", (None, []))])
+def test_other_half_of_an_exchange_is_judged_by_new_load_and_with_this_surge(guard, monkeypatch, purpose, expected):
     seen = []
     monkeypatch.setattr(PlanDependencies, "reread", lambda *_, load: seen.append(load) or make_situation())
     monkeypatch.setattr("descheduler.plans.execution.surges.last_refusal", lambda *_: None)
@@ -336,7 +338,7 @@ def test_other_half_of_a_swap_is_judged_by_new_load_and_with_this_surge(guard, m
         lambda _plan, _node, context, _purpose: seen.append([one.name for one in context.records]),
     )
     monkeypatch.setattr(PlanDependencies, "measure_plan", lambda *_: "measured")
-    run = Followed(replace(guard, requested_for=purpose_of(purpose)), monkeypatch, b="Landed")
+    run = Followed(replace(guard, requested_for=PURPOSES[purpose]), monkeypatch, b="Landed")
     run.surges.advance(guard.deps.reader.consistent())
 
     assert run.recheck(make_candidate(make_pod("a")), guard.deps.ledger_store.read()) is None

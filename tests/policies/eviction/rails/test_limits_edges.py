@@ -78,7 +78,7 @@ def test_what_counts(given, expected):
         "and they are named": (after(most=0) | CONSOLIDATION, "in plan.consolidation.limits"),
         "overtakes a repair": (after(surged("Detached", **REPAIR)), None),
         "but not a plan's": (after(surged("Detached", **REPAIR, **IN_PLAN)), "1 used"),
-        "nor for a purpose": (after(surged("Detached", **REPAIR)) | {"context": {"purpose": "swap"}}, "1 used"),
+        "nor for a purpose": (after(surged("Detached", **REPAIR)) | {"context": {"purpose": "relief"}}, "1 used"),
         "nor as a plan": (after(surged("Detached", **REPAIR)) | {"context": {"section": "plan.eviction"}}, "1 used"),
         "nor in a larger limit": (after(surged("Detached", **REPAIR), make_record(), most=2), "2 used"),
         "repair was undone": (after(surged(cause="refused", **REPAIR)), None),
@@ -157,7 +157,6 @@ def test_urgent_part_is_a_whole_number():
         "memory is off": ({"policy": {"rules": {"memory": {"enabled": False}, "buoyancy": {}}}}, [0, 0]),
         "no rule": ({"rule": ""}, [0, 0]),
         "plan": ({"context": {"section": "plan.eviction"}}, [0, 0]),
-        "swap": ({"context": {"purpose": "swap"}}, [0, 0]),
         "repair": (REPAIR, [1, 2]),
         "clean-up": (REPAIR | CLEAN_UP, [0, 0]),
     }

@@ -40,7 +40,7 @@ def test_only_moves_for_memory_load_and_waiting_pods_are_urgent():
     plans = {one.name for one in PURPOSES if make_policy().urgency_of(one.name) is Urgency.LOAD}
 
     assert rules == {"memory", "objectives", "soft-slo", "buoyancy", "expectedOverload"}
-    assert plans == {"plan", "relief", "swap"}
+    assert plans == {"plan", "relief"}
 
 
 @pytest.mark.parametrize(("most", "others"), [(0, 0), (1, 1), (2, 1), (3, 2), (5, 3), (10, 8), (40, 32)])
@@ -53,7 +53,7 @@ def test_part_of_a_limit_is_kept_for_urgent_moves(most, others):
 
 
 @pytest.mark.parametrize(("most", "load"), [(1, 1), (3, 3), (4, 3), (10, 9)])
-def test_moves_for_load_leave_one_place_to_memory_but_a_swap_may_take_it(most, load):
+def test_moves_for_load_leave_one_place_to_memory(most, load):
     policy = load_preset("recommended-v2").policy
     limits = make_policy(eviction={"limits": limit(most)}).eviction.limits
     context = make_situation(
@@ -62,7 +62,6 @@ def test_moves_for_load_leave_one_place_to_memory_but_a_swap_may_take_it(most, l
     for_load = make_candidate(rule="expectedOverload")
 
     assert (allowed(for_load, context), allowed(make_candidate(rule="memory"), context)) == (load, most)
-    assert allowed(for_load, purpose_of("swap").with_limits(context)) == most
 
 
 @pytest.mark.parametrize(("ago", "siblings"), [(1, 1), (3600, 2)])

@@ -42,7 +42,7 @@ spec:
             required: [revision]
             properties:
               revision: {type: integer, description: "0: empty, holds pods back while the plan is computed. 1: with entries. Each repair adds 1."}
-              trigger: {type: string, description: "What triggered the plan: periodic, stable-queue, scheduling-failure, unheld, relief, violations, keep-room, swap, consolidation or once."}
+              trigger: {type: string, description: "What triggered the plan: periodic, stable-queue, scheduling-failure, unheld, relief, violations, keep-room, consolidation or once."}
               mode: {type: string, enum: [observe, enforce], description: An observed plan is shown and not carried out.}
               hold: {type: string, description: "How other pods are held back while the plan runs: reservations or all."}
               blocking: {type: boolean, description: Whether pods waited while it was computed.}

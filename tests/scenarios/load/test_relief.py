@@ -1,4 +1,4 @@
-"""Two pods trade places where no single move pays, with the shipped services and preset."""
+"""Pods make way or trade places where no single move ends an overload, with the shipped services and preset."""
 
 import pytest
 import yaml
@@ -10,11 +10,12 @@ from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_record
 from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.recommended import RecommendedShop, pod_spec
 from tests.scenarios.shop import Shop
 
 SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 200}}
 PINNED = {NO_EVICT: "true"}
-ONE_READY = {"minReadyReplicas": 1, "onlySafeMoves": False}  # so one pod may be evicted to make room for the other
+ONE_READY = {"minReadyReplicas": 1, "onlySafeMoves": False}  # so pods may be evicted to make room for each other
 
 
 def crowd(shop, *, requests=1, siblings=(), partner=None, **changes):
@@ -59,52 +60,48 @@ def test_single_replicas_trade_places_without_a_gap(shop):
     fewest = run_until_a_plan_ends(shop)
 
     (plan,), records = plans(shop), [*map(decode_record, shop.server.all("evictionrecords"))]
-    assert (plan.trigger, plan.phase, [step.verb for step in plan.entries]) == ("swap", "Completed", ["surge"] * 2)
+    assert (plan.trigger, plan.phase, [step.verb for step in plan.entries]) == ("relief", "Completed", ["surge"] * 2)
     assert (shop.places("big"), shop.places("small"), fewest) == ({"n2": 1}, {"n1": 1}, {"big": 1, "small": 1})
-    assert shop.evicted() == ["big", "small"]
-    assert [(one.rule, one.evidence["overload.gain"] > 0) for one in records] == [("expectedOverload", True)] * 2
+    assert sorted(shop.evicted()) == ["big", "small"]
+    assert [record.rule for record in records] == ["relief"] * 2
+
+
+@pytest.mark.parametrize("layout", ["extender", "webhook"])
+def test_a_pod_makes_way_where_requests_leave_no_room(layout):
+    with RecommendedShop() as shop:
+        shop.deploy("batch", "n1", uses=5.8, requests=2, annotations=PINNED)
+        shop.deploy("web", "n1", uses=3, spec=pod_spec(grace=1, requests={"cpu": "6"}))
+        shop.deploy("small", "n2", "n3", uses=0.2, spec=pod_spec(grace=1, requests={"cpu": "3"}))
+        shop.enforce(steering={"by": layout}, scope={"schedulerNames": ["default-scheduler"], "enrolment": False})
+
+        shop.until(lambda: "web" in shop.evicted(), 240)
+
+        assert shop.evicted() == ["small", "web"]
+        assert [step.verb for plan in plans(shop) for step in plan.entries] == ["surge"] * 2
 
 
 @pytest.mark.slow
-def test_replacement_waits_for_its_target_rather_than_overload_a_third_node(shop):
-    shop.server.put(node("n3", cores=8, gigabytes=32))
-    shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
-    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, eviction=ONE_READY)
+def test_no_pod_moves_if_the_gain_pays_for_only_one_move(shop):
+    crowd(shop, rules={"expectedOverload": {"price": 0.5}})
 
-    run_until_a_plan_ends(shop)
+    shop.run(30)
 
-    assert ([plan.phase for plan in plans(shop)], shop.places("big")["n2"]) == (["Completed"], 1)
+    assert (plans(shop), shop.evicted()) == ([], [])
 
 
 @pytest.mark.slow
-def test_replacement_waits_for_a_slow_partner_no_longer_than_max_hold(shop):
-    shop.server.put(node("n3", cores=8, gigabytes=32))
-    shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
-    partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
-    crowd(shop, requests=3, siblings=["rest"], partner=partner, buoyancy={"maxHold": "45s"}, eviction=ONE_READY)
-
-    waited = 0
-    for _ in range(120):
-        shop.run(1)
-        waited += shop.places("big")[None]
-
-    assert 45 <= waited <= 50
-    assert (shop.places("big"), shop.places("small")) == ({"n3": 1, "rest": 1}, {"n2": 1, "rest": 1})
-
-
-@pytest.mark.slow
-def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(shop):
+def test_without_room_both_pods_are_evicted_within_their_floors(shop):
     crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, eviction=ONE_READY)
 
     fewest = run_until_a_plan_ends(shop)
 
     (plan,) = plans(shop)
-    assert (plan.phase, [step.verb for step in plan.entries]) == ("Completed", ["move", "surge"])
-    assert (shop.places("big")["n2"], shop.places("small")["n1"], fewest) == (1, 1, {"big": 1, "small": 2})
+    assert (plan.phase, [step.verb for step in plan.entries]) == ("Completed", ["move"] * 2)
+    assert (shop.places("big")["n2"], shop.places("small")["n1"], fewest) == (1, 1, {"big": 1, "small": 1})
 
 
 @pytest.mark.slow
-def test_as_shipped_two_full_nodes_do_not_swap_even_with_an_opt_in(shop):
+def test_as_shipped_two_full_nodes_exchange_no_pods_even_with_an_opt_in(shop):
     crowd(shop, requests=3, siblings=["rest"], eviction={"minReadyReplicas": 1})
     for raw in shop.server.all("deployments"):
         shop.server.put(merged(raw, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
@@ -126,7 +123,7 @@ def test_both_pods_stay_if_one_replacement_does_not_start(shop):
 
 
 @pytest.mark.slow
-def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
+def test_observed_plan_is_recorded_once_and_evicts_nothing(shop):
     crowd(shop, enforce=[])
 
     shop.run(50)
@@ -136,40 +133,7 @@ def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
 
 
 @pytest.mark.slow
-def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
-    crowd(shop, requests=3, siblings=["rest"], eviction=ONE_READY)
-    for _ in range(60):
-        if shop.evicted():
-            break
-        shop.run(1)
-    shop.server.put(*(merged(pod, {"metadata": {"annotations": PINNED}}) for pod in shop.pods("small")))
-
-    fewest = run_until_a_plan_ends(shop)
-    shop.run(40)
-
-    assert ([plan.phase for plan in plans(shop)], shop.evicted(), fewest["small"]) == (["Aborted"], ["big"], 2)
-    assert [is_ready(pod) for pod in shop.pods("big")] == [True, True]
-
-
-@pytest.mark.slow
-def test_a_replacement_takes_a_new_node_and_the_partner_stays(shop):
-    partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
-    crowd(shop, requests=3, siblings=["rest"], partner=partner, eviction=ONE_READY)
-    for _ in range(120):
-        if any(DEPLOYMENT.mark in pod["metadata"]["labels"] for pod in shop.pods("small")):
-            break
-        shop.run(1)
-    assert shop.places("big")[None] == 1
-
-    shop.server.put(node("new", cores=8))
-    shop.run(15)
-
-    assert (shop.places("big"), shop.places("small")) == ({"new": 1, "rest": 1}, {"n2": 1, "rest": 1})
-    assert ([plan.phase.ended for plan in plans(shop)], shop.evicted()) == ([True], ["big"])
-
-
-@pytest.mark.slow
-def test_swap_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop):
+def test_relief_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop):
     pool = {"metadata": {"labels": {"pool": "batch"}}, "spec": {"taints": [{"key": "batch", "effect": "NoSchedule"}]}}
     in_pool = {"nodeSelector": {"pool": "batch"}, "tolerations": [{"key": "batch", "operator": "Exists"}]}
     shop.server.put(*(merged(node(name, cores=8), pool) for name in ("b1", "b2")))
@@ -186,10 +150,10 @@ def test_swap_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop)
     shop.run(5)
 
     first, second = sorted(plans(shop), key=lambda plan: plan.started_at)
-    assert (first.reason, second.trigger) == ("it made way for a more urgent plan (trigger swap)", "swap")
+    assert (first.reason, second.trigger) == ("it made way for a more urgent plan (trigger relief)", "relief")
 
 
-def test_plan_and_record_say_that_a_swap_costs_a_zone(shop):
+def test_plan_and_record_say_that_an_exchange_costs_a_zone(shop):
     crowd(shop, siblings=["rest"])
     for raw in shop.server.all("nodes"):
         zone = "a" if raw["metadata"]["name"] == "n1" else "b"
