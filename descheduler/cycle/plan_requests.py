@@ -136,4 +136,4 @@ def _exchange(proposal: Proposal) -> Exchange | None:
     overload = proposal.overload
     if proposal.node is None or overload is None or overload.resource != CPU:
         return None
-    return Exchange(proposal.node, excess=overload.gap / overload.leverage)
+    return Exchange(proposal.node, excess=overload.needed / overload.leverage)

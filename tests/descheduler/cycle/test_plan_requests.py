@@ -21,7 +21,7 @@ def test_a_pod_that_fits_by_requests_but_not_by_load_gets_a_request():
 
     request = process.queue.peek(RELIEF)
     assert (line.rail, request.relief) == ("no-useful-move", {"uid-big-0"})
-    assert (request.purpose.exchange.node, request.purpose.exchange.excess) == ("n1", pytest.approx(0.1))
+    assert (request.purpose.exchange.node, request.purpose.exchange.excess) == ("n1", pytest.approx(0.05))
 
 
 def test_no_request_if_a_single_move_pays():

@@ -18,14 +18,14 @@ PINNED = {NO_EVICT: "true"}
 ONE_READY = {"minReadyReplicas": 1, "onlySafeMoves": False}  # so pods may be evicted to make room for each other
 
 
-def crowd(shop, *, requests=1, siblings=(), partner=None, **changes):
-    """n1 is at 110% and n2 at 65%. `big` fits on n2 only in exchange for `small`."""
+def crowd(shop, *, requests=1, siblings=(), **changes):
+    """n1 is at 110% and n2 at 64%. `big` fits on n2 only in exchange for `small`."""
     if siblings:
         shop.server.put(node("rest", cores=64) | {"spec": {"taints": [{"key": "rest", "effect": "NoSchedule"}]}})
     shop.deploy("hog", "n1", uses=5.8, requests=4, annotations=PINNED)
-    shop.deploy("base", "n2", uses=4, requests=4, annotations=PINNED)
+    shop.deploy("base", "n2", uses=4.1, requests=4, annotations=PINNED)
     shop.deploy("big", "n1", *siblings, uses=3, requests=requests)
-    shop.deploy("small", "n2", *siblings, uses=1, requests=requests, spec=partner)
+    shop.deploy("small", "n2", *siblings, uses=1, requests=requests)
     shop.run(320)
     policy = {
         "preset": "recommended-v2",
@@ -37,10 +37,10 @@ def crowd(shop, *, requests=1, siblings=(), partner=None, **changes):
     shop.cluster.install(yaml.safe_dump(merged(policy, changes)))
 
 
-def run_until_a_plan_ends(shop):
+def run_until_a_plan_ends(shop, seconds=120):
     """Return the fewest Ready pods that `big` and `small` had meanwhile."""
     fewest = {"big": 9, "small": 9}
-    for _ in range(120):
+    for _ in range(seconds):
         shop.run(1)
         fewest = {app: min(count, sum(map(is_ready, shop.pods(app)))) for app, count in fewest.items()}
         if any(plan.phase.ended for plan in plans(shop)):
@@ -74,7 +74,7 @@ def test_a_pod_makes_way_where_requests_leave_no_room(layout):
         shop.deploy("small", "n2", "n3", uses=0.2, spec=pod_spec(grace=1, requests={"cpu": "3"}))
         shop.enforce(steering={"by": layout}, scope={"schedulerNames": ["default-scheduler"], "enrolment": False})
 
-        shop.until(lambda: "web" in shop.evicted(), 240)
+        run_until_a_plan_ends(shop, 240)
 
         assert shop.evicted() == ["small", "web"]
         assert [step.verb for plan in plans(shop) for step in plan.entries] == ["surge"] * 2
@@ -91,7 +91,7 @@ def test_no_pod_moves_if_the_gain_pays_for_only_one_move(shop):
 
 @pytest.mark.slow
 def test_without_room_both_pods_are_evicted_within_their_floors(shop):
-    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, eviction=ONE_READY)
+    crowd(shop, requests=3, siblings=["rest"], eviction=ONE_READY)
 
     fewest = run_until_a_plan_ends(shop)
 
@@ -113,7 +113,8 @@ def test_as_shipped_two_full_nodes_exchange_no_pods_even_with_an_opt_in(shop):
 
 @pytest.mark.slow
 def test_both_pods_stay_if_one_replacement_does_not_start(shop):
-    crowd(shop, partner={"containers": [SLOW]}, eviction={"landingTimeout": "20s"})
+    crowd(shop, eviction={"landingTimeout": "20s"})
+    shop.cluster.kubelets.gets_ready = lambda pod: not pod["metadata"]["name"].startswith("small")
 
     run_until_a_plan_ends(shop)
 

@@ -221,10 +221,10 @@ steering:  # where a replacement goes
   reserveDestination: true  # and send it to the node that was checked
 drains:  # other people's evictions
   enabled: true  # a pod whose loss would cause downtime gets its replacement first
-plan:  # room for pods that wait
+plan:  # room for pods that wait, or that must leave an overloaded node
   trigger: scheduling-failure  # plan as soon as a pod fits on no node
   mode: enforce  # in the namespaces of `enforce`; observe would only show plans while other moves are made
-  relief: false  # no plans for overloaded nodes whose pods have no direct destination
+  relief: true  # if no single move ends an overload, other pods make way or trade places
   blocking: false  # pods are placed while a plan is computed
   price: 8  # the most disruptions that placing one more pod may cost
   maxDisruptions: 20  # moves and evictions of one plan

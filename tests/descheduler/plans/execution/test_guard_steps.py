@@ -254,12 +254,14 @@ def test_giving_back_reports_whether_every_surge_is_undone(guard, monkeypatch):
     assert part.calls == [f"a not-created: the plan {guard.plan.name} goes on without it: why"]
 
 
-PURPOSES = {"plan": RelieveNodes(), "exchange": RelieveNodes(exchange=Exchange("n2", excess=0.1))}
+def requested_for(guard, purpose):
+    exchange = Exchange(guard.plan.disruptions[0].target, excess=0.1) if purpose == "exchange" else None
+    return replace(guard, requested_for=RelieveNodes(exchange=exchange))
 
 
 def test_pods_of_an_exchange_go_in_order_once_all_are_replaced(site, guard, monkeypatch):
     def refusal(purpose, pod, **phases):
-        run = Followed(replace(guard, requested_for=PURPOSES[purpose]), monkeypatch, **phases)
+        run = Followed(requested_for(guard, purpose), monkeypatch, **phases)
         run.surges.advance()
         return run.recheck(make_candidate(make_pod(pod)), guard.deps.ledger_store.read()).message
 
@@ -338,7 +340,7 @@ def test_other_half_of_an_exchange_is_judged_by_new_load_and_with_this_surge(gua
         lambda _plan, _node, context, _purpose: seen.append([one.name for one in context.records]),
     )
     monkeypatch.setattr(PlanDependencies, "measure_plan", lambda *_: "measured")
-    run = Followed(replace(guard, requested_for=PURPOSES[purpose]), monkeypatch, b="Landed")
+    run = Followed(requested_for(guard, purpose), monkeypatch, b="Landed")
     run.surges.advance(guard.deps.reader.consistent())
 
     assert run.recheck(make_candidate(make_pod("a")), guard.deps.ledger_store.read()) is None
