@@ -114,7 +114,7 @@ def test_as_shipped_two_full_nodes_exchange_no_pods_even_with_an_opt_in(shop):
 @pytest.mark.slow
 def test_both_pods_stay_if_one_replacement_does_not_start(shop):
     crowd(shop, eviction={"landingTimeout": "20s"})
-    shop.cluster.kubelets.gets_ready = lambda pod: not pod["metadata"]["name"].startswith("small")
+    shop.cluster.kubelets.broken.add("n1")
 
     run_until_a_plan_ends(shop)
 
@@ -168,3 +168,16 @@ def test_plan_and_record_say_that_an_exchange_costs_a_zone(shop):
     assert "; this leaves Deployment shop/big in 1 zone instead of 2, because" in reasons["big"]
     assert "this leaves" not in reasons["small"]
     assert {record.workload.name: record.reason for record in records} == reasons
+
+
+@pytest.mark.slow
+def test_a_search_in_a_large_cluster_takes_only_some_nodes(monkeypatch):
+    monkeypatch.setattr("descheduler.plans.problem.shortlist._FEW_NODES", 2)
+    monkeypatch.setattr("descheduler.plans.problem.shortlist._FEW_PODS", 2)
+    with Shop(nodes=20) as shop:
+        shop.deploy("busy", *(f"n{number}" for number in range(3, 21)), uses=7, annotations=PINNED)
+        crowd(shop)
+
+        run_until_a_plan_ends(shop)
+
+        assert (shop.places("big"), shop.places("small")) == ({"n2": 1}, {"n1": 1})

@@ -5,6 +5,7 @@ import random
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import closing
+from copy import deepcopy
 from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Final
@@ -286,5 +287,5 @@ def _policy(  # the settings that vary
         }
     if relief:
         policy |= {"rules": {"expectedOverload": {}}, "steering": {"reserveDestination": True}}
-        policy["plan"] = {"relief": True, "eviction": {key: eviction[key] for key in _SHARED_WITH_PLANS}}
+        policy["plan"] = {"relief": True, "eviction": {key: deepcopy(eviction[key]) for key in _SHARED_WITH_PLANS}}
     return policy_file(yaml.safe_dump(policy))
