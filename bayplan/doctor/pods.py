@@ -156,7 +156,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
             f"before you enforce, {_fix(installation, pods, context)}",
         )
         return
-    if policy.plan.active and not policy.plans_on_demand:  # a preset's plans say why on the pod, once one waits
+    if policy.keeps_planner_ready:  # a preset's plans say why on the pod, once one waits
         found.append(_none_evictable(installation, pods, order.under_plan(context), "moved by a plan"))
     for finding in filter(None, found):
         # Allowing only plans, only single evictions, or only drains may be intended.

@@ -150,6 +150,9 @@ class Planner:
         )
         if skipped is not None:
             return skipped
+        opens_solver = cycle is not None or (request.relief and not policy.keeps_planner_ready)
+        if opens_solver and (why := why_no_solver(policy.plan)):
+            return self._report_missing_solver(why, request)
         if cycle is None:
             return self._serve(request, loaded, queue)
         return self._serve_on_demand(request, loaded, queue, cycle)
@@ -217,8 +220,6 @@ class Planner:
         self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue, cycle: LastCycle
     ) -> PlanningResult:
         """Get the nodes' measurements from the cycle, and serve the request with them."""
-        if why := why_no_solver(loaded.policy.plan):
-            return self._report_missing_solver(why, request)
         with cycle.demand(loaded) as measured:
             if not measured:
                 return PlanningResult(outcome=RESTING, detail="no cycle has measured the nodes yet")

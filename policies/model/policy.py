@@ -256,7 +256,7 @@ class Policy(Section):
     @property
     def needs_steering(self) -> bool:
         """Whether anything in the policy needs its replacements steered: measured load, or plans."""
-        return self.signals.source != "none" or self.plan.active
+        return self.signals.source != "none" or bool(self._plans_asked_for())
 
     @property
     def steers_by_webhook(self) -> bool:

@@ -225,7 +225,7 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     admits = context.purpose == RULE  # a congested site accepts nothing until `HeadroomExceptions` opens it
     placing = PLACE_AFTER_MOVES if admits else PLACE_PENDING
     demand = ResourceDemand.of(layout)
-    allowed = allowed_nodes(intent, layout.forecast)
+    allowed: Callable[[Pod], Mask] = allowed_nodes(intent, layout.forecast)
     if exchange_on is not None:
         allowed = _or_in_exchange(allowed, exchange_on, layout)
     eligible = eligibility(layout, demand, allowed=allowed, placing=placing)

@@ -144,7 +144,6 @@ class RelieveNodes(PlanPurpose):
     may_hold = True
     may_repair = True
     expires = True
-    switch_off = "plan.relief: false"
 
     rule: str = ""
     exchange: Exchange | None = None

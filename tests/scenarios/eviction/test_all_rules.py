@@ -177,7 +177,7 @@ def simulate(rng, *, extender, busy=0.55, more=None):
         "eviction": IMPATIENT | {"onlySafeMoves": surges, "surge": {"enabled": surges, "withoutProbe": True}},
         "buoyancy": {"descheduleAfter": "1m"},
         "steering": {"avoidSource": "1m"},
-        "plan": {"trigger": "off"},
+        "plan": {"trigger": "off", "relief": False},
     }
     text = yaml.safe_dump(merged(merged(policy, changes), more or {}))
     cluster.run(90)

@@ -37,6 +37,7 @@ _BY_BUOYANCY: Final[Raw] = {
     "rules": {"expectedOverload": "off", "memory": "off"},
     "eviction": {"onlySafeMoves": False, "surge": {"enabled": False}, "restAfter": 0},
     "steering": {"reserveDestination": False},
+    "plan": {"relief": False},
 }
 _ARMS: Final = {RECOMMENDED: LOAD_ALONE, BASELINE: merged(LOAD_ALONE, _BY_BUOYANCY)}
 
