@@ -1,30 +1,26 @@
-"""Asks the planner for what single moves cannot do: swaps, and room for pods that lack a destination."""
+"""Asks the planner for what single moves cannot do: make room for pods that lack a destination."""
 
-from collections.abc import Mapping
+import math
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Final
+from zlib import crc32
 
-from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.shared_signals import SharedSignals
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements, without_destination
-from descheduler.plans.measurements import Confirmation
+from descheduler.plans.pacing import SearchPace
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
-from policies.eviction.swaps import Swap, turn_at
+from policies.eviction.overload_gain import OverloadGain
+from policies.eviction.steering import why_plans_would_miss
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.rules.registry import rules_for
-from policies.rules.unchanged_load import OLDEST_CONFIRMED, LoadSinceDecision
-from policies.values.evictions import Outcome, Victim
+from policies.plans.purposes.base import Exchange, RelieveNodes
+from policies.values.evictions import Outcome, Proposal
+from policies.values.resources import CPU
 from policies.values.signals import Grid
-
-# The pods that lack a destination, by the name of their rule. Each tuple has the UIDs of one node's pods.
-type _StuckPods = dict[str, list[tuple[str, ...]]]
-# The rules that set no limits of their own share one relief plan. This stands in for their names.
-_RULES_WITHOUT_LIMITS: Final = ""
 
 
 class PlanRequester:
@@ -37,51 +33,33 @@ class PlanRequester:
         self._violations = {
             observed: ViolationRequests(partial(self._ask, observed=observed)) for observed in (False, True)
         }
+        self._relief_asked_at = -math.inf
+        self._paces = {observed: SearchPace() for observed in (False, True)}
 
-    def serve(
-        self,
-        outcomes: tuple[Outcome, ...],
-        swaps: tuple[Swap, ...],
-        state: CycleState,
-        loaded: LoadedPolicy,
-        *,
-        at: float,
-    ) -> None:
+    def serve(self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
         """Pass node measurements to the planner, and request a plan for candidates without a destination.
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
         policy = state.policy
         observed = state.for_unlisted
-        stuck = _stuck_pods(outcomes, swaps, policy) if policy.plan.relief and state.analysis is not None else {}
-        if observed and not (swaps or stuck or policy.plan.violations):
+        stuck = self._due_for_relief(outcomes, state, loaded, at=at)
+        if observed and not (stuck or policy.plan.violations):
             return
-        planner_needs_load = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
-        swaps, confirmation = self._confirm(swaps, state, loaded, at=at)
+        planner_needs_load = bool(policy.keeps_planner_ready or stuck or self._deps.gate.plan)
+        if not planner_needs_load and at <= self._relief_asked_at + policy.signals.stale_after:
+            return  # a search for relief may be under way, and keeps the load that it was given
         scored_state, workload_use = self._shared.end_cycle(
-            replace(state, for_unlisted=False), loaded, at=at, wanted=planner_needs_load, confirmation=confirmation
+            replace(state, for_unlisted=False), loaded, at=at, wanted=planner_needs_load, for_solve=bool(stuck)
         )
-        if swaps:
-            self._request_swap(swaps, state, confirmation, at=at)
         if policy.plan.violations:
             self._violations[observed].ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
         if stuck:
             self._request_relief(stuck, scored_state, workload_use, loaded, at=at, observed=observed)
 
-    def _request_swap(
-        self, swaps: tuple[Swap, ...], state: CycleState, confirmation: Confirmation | None, *, at: float
-    ) -> None:
-        """Ask for a plan that carries out one of the swaps."""
-        # After a slow cycle, the swaps were confirmed on newer load. Their age then counts from that moment, so the
-        # snapshot's time moves forward by as much.
-        valid_from = at if confirmation is None else confirmation.at
-        cluster = replace(state.cluster, now=state.cluster.now + valid_from - at)
-        request = swapping.swap_request(swaps, replace(state, cluster=cluster), at=valid_from)
-        self._ask(request, observed=state.for_unlisted)
-
     def _request_relief(
         self,
-        stuck: _StuckPods,
+        stuck: Sequence[Outcome],
         state: CycleState,
         workload_use: Mapping[str, Grid],
         loaded: LoadedPolicy,
@@ -90,52 +68,72 @@ class PlanRequester:
         observed: bool,
     ) -> None:
         """Ask for a plan that makes room for the pods that lack a destination."""
-        # A plan keeps to the limits of one rule, so the rules take turns.
-        rules = list(stuck)
-        rule = rules[turn_at(at, state.policy) % len(rules)]
         pod_use = self._signals.additive_use(state, loaded)
         # Without measurements, the planner would assume that each pod uses what it requests. It could then overload
         # another node, so no plan is asked for.
         if not self._signals.was_read(pod_use, state, loaded):
             return
         measured = collect_measurements(state, pods=pod_use, workloads=workload_use)
-        self._ask(relief_request(stuck[rule], measured, at=at, rule=rule), observed=observed)
+        # A plan keeps to the limits of one rule, and exchanges pods on one node. So the nodes take turns.
+        policy = state.policy
+        proposal = stuck[_turn_at(at, policy) % len(stuck)].proposal
+        rule = _limiting_rule(proposal, policy)
+        alike = (outcome for outcome in stuck if _limiting_rule(outcome.proposal, policy) == rule)
+        gain = proposal.candidates[0].gain
+        purpose = RelieveNodes(rule, _exchange(proposal), gain if isinstance(gain, OverloadGain) else None)
+        request = relief_request([*map(without_destination, alike)], measured, at=at, purpose=purpose)
+        self._relief_asked_at = at
+        self._ask(request, observed=observed)
 
-    def _confirm(
-        self, swaps: tuple[Swap, ...], state: CycleState, loaded: LoadedPolicy, *, at: float
-    ) -> tuple[tuple[Swap, ...], Confirmation | None]:
-        """After a slow cycle, keep the swaps whose two nodes have not changed. They would expire before their plan."""
-        now = self._deps.clock.monotonic()
-        age = now - at
-        if not swaps or state.analysis is None or not state.policy.signals.stale_after / 2 < age <= OLDEST_CONFIRMED:
-            return swaps, None
-        nodes = {node for swap in swaps for node in swap.targets.values()}
-        present = self._signals.present_load(nodes, state, loaded, at=state.cluster.now + age)
-        if present is None:
-            return swaps, None
-        change = LoadSinceDecision(then=state.analysis, present=present, cluster=state.cluster)
-        rules = {rule.name: rule for rule in rules_for(state.policy, self._deps.rules)}
-
-        def is_unchanged(swap: Swap) -> bool:
-            move = Victim(candidate=swap.leaving, destination=swap.partner.node)
-            return change.check(move, rules[swap.leaving.rule]) is None
-
-        confirmed = tuple(filter(is_unchanged, swaps))
-        return confirmed, Confirmation(uids=frozenset(uid for swap in confirmed for uid in swap.targets), at=now)
+    def _due_for_relief(
+        self, outcomes: Sequence[Outcome], state: CycleState, loaded: LoadedPolicy, *, at: float
+    ) -> list[Outcome]:
+        """Return the outcomes whose pods lack a destination. Searches for the same pods grow rarer."""
+        policy = state.policy
+        if not policy.plan.relief or state.analysis is None:
+            return []
+        urgent = (outcome for outcome in outcomes if _is_for_overload(outcome.proposal, policy))
+        stuck = [*filter(without_destination, urgent)]
+        if not stuck or why_plans_would_miss(state.context(own_namespace=self._deps.own_namespace)):
+            return []
+        if self._paces[state.for_unlisted].policy_hash != loaded.hash:
+            self._paces[state.for_unlisted] = SearchPace(loaded.hash)
+        pace = self._paces[state.for_unlisted]
+        running = self._deps.gate.running
+        needs_confirming = running is not None and running[1].expires
+        if needs_confirming or not policy.skips_stuck_nodes:
+            pace.forget()
+            return stuck
+        pods = {uid for outcome in stuck for uid in without_destination(outcome)}
+        if not pace.is_due(pods, now=at):
+            return []
+        pace.begin(pods, now=at)
+        pace.note_no_move(began=at, now=at, observed=True)  # so that pending pods have a minute for their searches
+        return stuck
 
     def _ask(self, request: PlanRequest, *, observed: bool) -> None:
         self._deps.ask(replace(request, observed=True) if observed else request)
 
 
-def _stuck_pods(outcomes: tuple[Outcome, ...], swaps: tuple[Swap, ...], policy: Policy) -> _StuckPods:
-    """Return the candidates for relief plans, by the rule whose own limits apply, if it has any."""
-    swapped = {swap.leaving.node for swap in swaps}
-    stuck: _StuckPods = {}
-    for outcome in outcomes:
-        rule = outcome.proposal.rule
-        settings = policy.rules.get(outcome.proposal.rule)
-        for_load = not policy.serves_every_scheduler(rule)
-        if for_load and outcome.proposal.node not in swapped and (uids := without_destination(outcome)):
-            limiting_rule = rule if settings and settings.limits else _RULES_WITHOUT_LIMITS
-            stuck.setdefault(limiting_rule, []).append(uids)
-    return stuck
+def _turn_at(now: float, policy: Policy) -> int:
+    """Return the number of a cycle's turn. It is drawn if stuck nodes skip cycles, or some would never have theirs."""
+    steps = int(now // policy.signals.step)
+    return crc32(str(steps).encode()) if policy.skips_stuck_nodes else steps
+
+
+def _is_for_overload(proposal: Proposal, policy: Policy) -> bool:
+    return not (policy.serves_every_scheduler(proposal.rule) or policy.urgency_of(proposal.rule).can_wait)
+
+
+def _limiting_rule(proposal: Proposal, policy: Policy) -> str:
+    """Return the proposal's rule if it has limits of its own. The other rules share one plan, and an empty name."""
+    settings = policy.rules.get(proposal.rule)
+    return proposal.rule if settings and settings.limits else ""
+
+
+def _exchange(proposal: Proposal) -> Exchange | None:
+    """Only a node that is short of CPU can bear one more pod until the larger one has left."""
+    overload = proposal.overload
+    if proposal.node is None or overload is None or overload.resource != CPU:
+        return None
+    return Exchange(proposal.node, excess=overload.needed / overload.leverage)

@@ -160,14 +160,6 @@ class Policy(Section):
         return bool(self.signals.calm_step)
 
     @property
-    def shuffles_swap_order(self) -> bool:
-        """Whether nodes take their turns at swaps in a shuffled order.
-
-        In a fixed order, a stuck node's turn could always fall on a cycle that skips it.
-        """
-        return self.skips_stuck_nodes
-
-    @property
     def plans_on_demand(self) -> bool:
         """Whether load is measured for plans, and a solver is started, only when pods wait."""
         return self.paces_plans and self._plans_asked_for() == ["trigger"]
@@ -175,12 +167,12 @@ class Policy(Section):
     @property
     def keeps_planner_ready(self) -> bool:
         """Whether every cycle measures load for plans, and a solver always runs."""
-        return self.plan.active and not self.plans_on_demand
+        return bool(self._plans_asked_for()) and not self.plans_on_demand
 
     @property
     def expects_rivals(self) -> bool:
         """Whether its only plans are made for a cluster in which other pods ignore reserved room."""
-        return self._plans_asked_for() == ["trigger"]
+        return self._plans_asked_for() in ([], ["trigger"])
 
     @property
     def consolidates(self) -> bool:
@@ -264,7 +256,7 @@ class Policy(Section):
     @property
     def needs_steering(self) -> bool:
         """Whether anything in the policy needs its replacements steered: measured load, or plans."""
-        return self.signals.source != "none" or self.plan.active
+        return self.signals.source != "none" or bool(self._plans_asked_for())
 
     @property
     def steers_by_webhook(self) -> bool:
@@ -345,8 +337,9 @@ class Policy(Section):
                 yield Remark(at=("plan", key), message=message, about=(("steering", "by"), ("plan", key)))
 
     def _plans_asked_for(self) -> list[str]:
+        """Return the keys under `plan` that ask for plans. Not `relief`, whose requests bring all that they need."""
         plan = self.plan
-        asking = {"trigger": plan.makes_room, "relief": plan.relief, "violations": plan.violations}
+        asking = {"trigger": plan.makes_room, "violations": plan.violations}
         asking |= {"consolidation": plan.consolidation.enabled, "keepRoom": bool(plan.keep_room)}
         return [key for key, asks in asking.items() if asks]
 
@@ -512,8 +505,6 @@ class Policy(Section):
         if self.scope.pod_selector.compiled().requirements:
             message = f"scope.podSelector is not empty: pods that it does not match {end}"
             yield Remark(at=at, message=message, chosen=True)
-        if self.plan.relief and not self.signals.resources:
-            yield Remark(at=("plan", "relief"), message="has no effect without signals.resources: load is not measured")
 
 
 def scrape_interval(moments: Iterable[float]) -> float | None:
@@ -653,13 +644,3 @@ def memory_rules(policy: Policy) -> dict[str, MemoryRule]:
     if signal is None or not signal.additive or signal.pod_per != "allocatable":
         return {}
     return {name: rule for name, rule in policy.rules.items() if isinstance(rule, MemoryRule) and rule.enabled}
-
-
-def swapping_rules(policy: Policy) -> frozenset[str]:
-    """Return the names of the policy's rules that may swap pods."""
-    if policy.plan.max_disruptions <= 1:  # a swap takes two
-        return frozenset()
-    rules = policy.rules.items()
-    return frozenset(
-        name for name, rule in rules if isinstance(rule, ExpectedOverloadRule) and rule.enabled and rule.swaps
-    )

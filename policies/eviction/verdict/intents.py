@@ -144,9 +144,6 @@ REPAIR: Final = Intent(
 RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
 # Improves the balance or a soft constraint. It can wait, so it has no last resort.
 OPTIONAL: Final = Intent(needs_signals=True, yields_to_relief=True, ignores=Nodes.CAUSING_REPAIRS)
-# The two pods of a swap: one leaves the overloaded node, and its partner goes there in exchange.
-SWAP_LEAVER: Final = LOAD
-SWAP_PARTNER: Final = replace(SWAP_LEAVER, ignores=Nodes.EMPTY | Nodes.TROUBLED | Nodes.CONGESTED)
 _BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR: REPAIR, Urgency.OPTIONAL: OPTIONAL}
 
 # --- Steps of plans ---
@@ -161,19 +158,16 @@ PLACE_PENDING: Final = Intent(
 )
 # Places a pending pod on a node that may be congested until the plan's moves have taken load off it.
 PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.CONGESTED | Nodes.TROUBLED)
-# Moves a running pod out of a pending pod's way.
+# Moves a running pod out of another pod's way.
 MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS)
+# Moves a pod to an overloaded node, in exchange for one that uses more.
+EXCHANGE: Final = replace(MAKE_ROOM, needs_signals=True, ignores=MAKE_ROOM.ignores | Nodes.TROUBLED | Nodes.CONGESTED)
 # Moves a pod in order to free the room that `plan.keepRoom` asks for.
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM, last_resort=Nodes.SLOW_FOR_A_SERVICE)
 # Packs pods on fewer nodes. The solver's input already sets the kept room aside, so it is not checked again.
 CONSOLIDATE: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM | Nodes.EMPTY, last_resort=Nodes.SLOW_FOR_A_SERVICE)
 # The search for a consolidation also answers without signals, but its steps wait for them.
 EMPTY_NODE: Final = replace(CONSOLIDATE, needs_signals=True)
-# The steps of a swap that runs as a plan: away from the overloaded node, and to it.
-SWAP_AWAY: Final = Intent(
-    needs_signals=True, ignores=_PLANNED | Nodes.EMPTY | Nodes.KEPT_ROOM | Nodes.SLOW_FOR_A_SERVICE
-)
-SWAP: Final = Intent(ignores=SWAP_AWAY.ignores | SWAP_PARTNER.ignores)
 
 # --- Drains ---
 

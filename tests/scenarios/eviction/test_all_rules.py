@@ -97,7 +97,7 @@ def random_constraints(rng, app):
 def undone(records):
     """Yield each pair of moves in which the later takes a pod back, or refills a node that was relieved of load.
 
-    A rule for load may take back a pod that it moved itself, as part of a swap that lowers the overload further.
+    A rule for load may take back a pod that it moved itself, if that lowers the overload further.
     Consolidation outranks the optional moves, which in turn may not refill a node that it took pods off.
     """
     origin = {record.verification.replacement_uid: record for record in records}
@@ -177,7 +177,7 @@ def simulate(rng, *, extender, busy=0.55, more=None):
         "eviction": IMPATIENT | {"onlySafeMoves": surges, "surge": {"enabled": surges, "withoutProbe": True}},
         "buoyancy": {"descheduleAfter": "1m"},
         "steering": {"avoidSource": "1m"},
-        "plan": {"trigger": "off"},
+        "plan": {"trigger": "off", "relief": False},
     }
     text = yaml.safe_dump(merged(merged(policy, changes), more or {}))
     cluster.run(90)
