@@ -81,7 +81,8 @@ def policy_of(trigger: str, variant: PlacementVariant) -> str:
     """Return the policy of a run as YAML."""
     if variant.preset:
         scope = {"schedulerNames": ["default-scheduler"], "enrolment": False}
-        return yaml.safe_dump({"preset": variant.preset, "enforce": ["*"], "scope": scope})
+        signals = {"source": "none"}  # the traces have requests, but no usage
+        return yaml.safe_dump({"preset": variant.preset, "enforce": ["*"], "scope": scope, "signals": signals})
     plan = variant.plan | {"trigger": trigger, "timeLimit": f"{variant.seconds:g}s"}
     return yaml.safe_dump(merged(yaml.safe_load(_POLICY.read_bytes()), {"plan": plan}))
 
