@@ -80,7 +80,7 @@ class PlanRequester:
         rule = _limiting_rule(proposal, policy)
         alike = (outcome for outcome in stuck if _limiting_rule(outcome.proposal, policy) == rule)
         gain = proposal.candidates[0].gain
-        purpose = RelieveNodes(rule, _exchange(proposal), gain if isinstance(gain, OverloadGain) else None)
+        purpose = RelieveNodes(proposal.rule, _exchange(proposal), gain if isinstance(gain, OverloadGain) else None)
         request = relief_request([*map(without_destination, alike)], measured, at=at, purpose=purpose)
         self._relief_asked_at = at
         self._ask(request, observed=observed)

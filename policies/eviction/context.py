@@ -136,6 +136,7 @@ class EvictionContext:
     purpose: str = ""
     # The rule that asked for the plan, if the plan is to relieve a node.
     for_rule: str = ""
+    kept_settings: frozenset[str] = frozenset()  # the fields of `eviction` that hold in a plan too
     # The policy section to name in a refusal: `eviction`, or `plan.eviction` for plans.
     section: str = "eviction"
     # How many evictions of one workload may be in flight at once. Only plans may allow more than one.
@@ -238,6 +239,10 @@ class EvictionContext:
         """Return the other live pods of the candidate's workload, victims excluded."""
         pods = self.view.pods_in(self.ref(candidate)) if self.ref(candidate) else ()
         return tuple(self._others(pods, candidate))
+
+    def section_of(self, setting: str) -> str:
+        """Return the section of the policy from which a field of `eviction` has its value."""
+        return "eviction" if setting in self.kept_settings else self.section
 
     def own_limit(self, pod: Pod) -> float:
         """Return the CPU use of a node up to which a pod meets its objective; infinity if it has no limit."""

@@ -223,7 +223,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
         return None
     ref = context.ref(candidate)
     why = f", and {streak} moves in a row did not help" if streak > 1 else ""
-    rule = f"{context.section}.coolDown"
+    rule = f"{context.section_of('cool_down')}.coolDown"
     evicted = "would have been evicted" if pair[-1].state is RecordState.OBSERVED else "was recently evicted"
     return Refusal(
         COOL_DOWN,

@@ -251,7 +251,7 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
     A rule's own `limits` count only its evictions and relief plans. Clean-ups are counted apart, and the moves
     of consolidation count only against their own limits. So do paced moves, except that a limit which is stricter than
-    the default of its scope binds and counts them too.
+    the default of its scope binds and counts them too. Such a limit also binds relief plans.
 
     Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half). Urgency
     decides who gets the last ones.
@@ -290,7 +290,7 @@ def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allow
         if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:
             kept = max(kept, min(1, limit.max))
         yield Allowance(limit, section, kept=kept)
-    if context.single_limits and is_paced_plan(context):
+    if context.single_limits and (context.purpose == RELIEF or is_paced_plan(context)):
         yield from (
             Allowance(sized_limit(written, candidate, context), "eviction")
             for written in tightened(context.single_limits)
@@ -414,12 +414,11 @@ def check_window(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
     What to do: Wait, or change the rule's `windows`.
     """
-    settings = context.policy.rules.get(candidate.rule)
+    rule = context.for_rule or candidate.rule
+    settings = context.policy.rules.get(rule)
     if settings is None or not (wait := seconds_until_open(settings.windows, context.now)):
         return None
-    return Refusal(
-        WINDOW, f"rules.{candidate.rule}.windows next opens in {format_duration(wait)}", until=context.now + wait
-    )
+    return Refusal(WINDOW, f"rules.{rule}.windows next opens in {format_duration(wait)}", until=context.now + wait)
 
 
 def pdb_never_allows(candidate: Candidate, context: EvictionContext) -> bool:

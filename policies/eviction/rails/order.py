@@ -41,7 +41,7 @@ from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal
 from policies.values.formatting import format_duration
-from policies.values.plans import RULE
+from policies.values.plans import RELIEF, RULE
 from policies.values.pods import Pod
 from policies.values.status import State
 
@@ -474,6 +474,21 @@ def under_plan(context: EvictionContext) -> EvictionContext:
     )
 
 
+def under_relief(context: EvictionContext) -> EvictionContext:
+    """Return the context of a relief plan. No pod waits for it, so whatever `eviction` protects better stays so."""
+    single = context.policy.eviction
+    planned = under_plan(context)
+    own = planned.policy.eviction
+    is_stricter = {
+        "min_ready_replicas": single.min_ready_replicas > own.min_ready_replicas,
+        "min_pod_age": single.min_pod_age > own.min_pod_age,
+        "cool_down": single.cool_down.initial > own.cool_down.initial,
+    }
+    kept = {name: getattr(single, name) for name, stricter in is_stricter.items() if stricter}
+    policy = planned.policy.model_copy(update={"eviction": own.model_copy(update=kept)})
+    return replace(planned, policy=policy, kept_settings=planned.kept_settings.union(kept))
+
+
 def first_plan_refusal(
     candidate: Candidate, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] = _NO_COOL_DOWNS
 ) -> Refusal | None:
@@ -506,9 +521,13 @@ def check_needs_surge(candidate: Candidate, context: EvictionContext) -> Refusal
 
     What to do: Run `bayplan explain pod` to see why the replacement cannot start first.
     """
-    if candidate.surge or not (context.unheld or context.policy.steers_by_webhook):
+    if candidate.surge:
         return None
-    return Refusal(NEEDS_SURGE, "without the extender, a plan moves pods only by surges")
+    if context.unheld or context.policy.steers_by_webhook:
+        return Refusal(NEEDS_SURGE, "without the extender, a plan moves pods only by surges")
+    if context.purpose == RELIEF and context.policy.eviction.only_safe_moves:
+        return Refusal(NEEDS_SURGE, "a plan for an overloaded node moves pods only by surges")
+    return None
 
 
 def longest_grace(context: EvictionContext) -> tuple[str, float]:

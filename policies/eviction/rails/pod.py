@@ -111,9 +111,10 @@ def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | Non
     problem; its reason begins with "only if placed by". These observations do not count against the limits of pods in
     scope, steer nothing and trigger no plan.
     """
-    settings = context.policy.rules.get(candidate.rule)
+    rule = context.for_rule or candidate.rule
+    settings = context.policy.rules.get(rule)
     if settings and (field := CompiledRuleScope.of(settings.scope, context.view).excluded_by(candidate.pod)):
-        return Refusal(SCOPE, f"{candidate.pod}: out of scope (rules.{candidate.rule}.scope.{field})")
+        return Refusal(SCOPE, f"{candidate.pod}: out of scope (rules.{rule}.scope.{field})")
     scope = context.scope
     as_if_enrolled = context.observing and context.hypothetical and not opts_out(candidate.pod, context.cluster)
     if as_if_enrolled and scope.only_scheduler_differs(candidate.pod):

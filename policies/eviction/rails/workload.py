@@ -152,7 +152,7 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
     if left >= floor or candidate.surge or moves_as_job(candidate.pod, context):
         return None
     ref = context.ref(candidate)
-    setting = f"{context.section}.minReadyReplicas"
+    setting = f"{context.section_of('min_ready_replicas')}.minReadyReplicas"
     replicas = format_count(left, "Ready replica")
     return Refusal(READY_FLOOR, f"{replicas} of {ref} would be left, but {setting} is {floor}")
 
@@ -181,7 +181,7 @@ def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | N
     age = context.now - max(known)
     if age >= least:
         return None
-    setting = f"{context.section}.minPodAge"
+    setting = f"{context.section_of('min_pod_age')}.minPodAge"
     return Refusal(
         MIN_AGE,
         f"too young: {'bound' if stuck else 'Ready'} for {format_duration(age)}, {setting} is {format_duration(least)}",

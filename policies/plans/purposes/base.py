@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.overload_gain import OverloadGain
-from policies.eviction.rails.order import under_plan
+from policies.eviction.rails.order import under_plan, under_relief
 from policies.eviction.verdict.intents import EXCHANGE, MAKE_ROOM, PLACE_PENDING, Intent
 from policies.model.policy import Policy
 from policies.values.evictions import Candidate, Refusal
@@ -162,8 +162,8 @@ class RelieveNodes(PlanPurpose):
         return any(self.intent_of(step) is EXCHANGE for step in plan.disruptions)
 
     def with_limits(self, context: EvictionContext) -> EvictionContext:
-        """Add the rule's limits."""
-        return replace(super().with_limits(context), for_rule=self.rule)
+        """Add the rule's scope, windows and limits."""
+        return under_relief(replace(context, purpose=self.name, for_rule=self.rule))
 
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
         """Name the rule in the step's record."""
