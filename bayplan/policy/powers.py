@@ -126,7 +126,7 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     clean_ups = {rule.name for rule in rules if rule.action is not Action.MOVE}
     asked = {
         "trigger": plan.makes_room,
-        "relief": plan.relief,
+        "relief": plan.relief and policy.signals.resources,
         "violations": plan.violations,
         "keepRoom": plan.keep_room,
     }

@@ -74,11 +74,11 @@ class PlanRequester:
         if not self._signals.was_read(pod_use, state, loaded):
             return
         measured = collect_measurements(state, pods=pod_use, workloads=workload_use)
-        # A plan keeps to the limits of one rule, and exchanges pods on one node. So the nodes take turns.
+        # A plan has the limits and the price of one rule, and exchanges pods on one node. So the nodes take turns.
         policy = state.policy
         proposal = stuck[_turn_at(at, policy) % len(stuck)].proposal
         rule = _limiting_rule(proposal, policy)
-        alike = (outcome for outcome in stuck if _limiting_rule(outcome.proposal, policy) == rule)
+        alike = (outcome for outcome in stuck if _cause(outcome.proposal, state) == _cause(proposal, state))
         gain = proposal.candidates[0].gain
         purpose = RelieveNodes(proposal.rule, _exchange(proposal), gain if isinstance(gain, OverloadGain) else None)
         request = relief_request([*map(without_destination, alike)], measured, at=at, purpose=purpose)
@@ -125,14 +125,24 @@ def _is_for_overload(proposal: Proposal, policy: Policy) -> bool:
     return not (policy.serves_every_scheduler(proposal.rule) or policy.urgency_of(proposal.rule).can_wait)
 
 
+def _cause(proposal: Proposal, state: CycleState) -> tuple[str, str | None]:
+    """Return a proposal's rule, and the resource that its node is short of."""
+    return proposal.rule, state.analysis.contention.contested_on(proposal.node or "") if state.analysis else None
+
+
 def _limiting_rule(proposal: Proposal, policy: Policy) -> str:
-    """Return the proposal's rule if it has limits of its own. The other rules share one plan, and an empty name."""
+    """Return the proposal's rule if it has limits of its own. Otherwise the name is empty."""
     settings = policy.rules.get(proposal.rule)
     return proposal.rule if settings and settings.limits else ""
 
 
 def _exchange(proposal: Proposal) -> Exchange | None:
-    """Only a node that is short of CPU can bear one more pod until the larger one has left."""
+    """Return the exchange that a proposal allows. Pods trade places only for a rule that puts a price on moves.
+
+    Only a node that is short of CPU can bear one more pod until the larger one has left.
+    """
+    if not isinstance(proposal.candidates[0].gain, OverloadGain):
+        return None
     overload = proposal.overload
     if proposal.node is None or overload is None or overload.resource != CPU:
         return None

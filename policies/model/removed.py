@@ -15,6 +15,7 @@ _Case = Mapping[str, tuple[object, ...]]
 WRITTEN: Final = "written"  # in a case, any value but none
 _EMPTY: Final[tuple[object, ...]] = (None, [])
 _SWAPS: Final = "rules.expectedOverload.swaps"
+_SWAPS_END: Final = "was removed: delete this line, and write `plan: {relief: true}`, or pods no longer trade places"
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +112,9 @@ def drop_removed_settings(document: YamlDocument) -> Iterator[PolicyProblem]:
         section = value_at(document.data, tuple(above))
         if not isinstance(section, dict) or name not in section:
             continue
-        if section[name] is None or any(_applies(case, document.data) for case in key.harmless):
+        if name == "swaps" and section[name] is True and not value_at(document.data, ("plan", "relief")):
+            yield document.problem(at, _SWAPS_END)
+        elif section[name] is None or any(_applies(case, document.data) for case in key.harmless):
             note = document.problem(at, "was removed, and changes nothing here: delete this line")
             yield replace(note, chosen=True)
         else:

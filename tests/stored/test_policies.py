@@ -72,6 +72,15 @@ def test_an_effective_policy_keeps_its_list_and_loses_only_removed_keys():
     }
 
 
+@pytest.mark.parametrize(("relief", "says"), [("false", "no longer trade places"), ("true", "changes nothing here")])
+def test_a_policy_that_swapped_pods_learns_whether_they_still_trade_places(relief, says):
+    text = (INPUTS / "effective-92ad70f0.yaml").read_text().replace("  relief: false", f"  relief: {relief}")
+
+    warnings = {warning.path: warning.message for warning in load(text, file="policy.yaml").warnings}
+
+    assert says in warnings["rules.expectedOverload.swaps"]
+
+
 @pytest.mark.parametrize("rule", ["expectedOverload: {", "hot: {type: expectedOverload, "])
 def test_pods_that_were_not_to_be_swapped_trade_places_only_once_the_user_agrees(rule):
     text = f"preset: {DEFAULT_PRESET}\nrules: {{{rule}swaps: false}}}}\n"

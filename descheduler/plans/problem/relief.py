@@ -1,6 +1,7 @@
 """Builds the problem of making room for pods that must leave overloaded nodes (`plan.relief`)."""
 
 import math
+from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Final
@@ -10,6 +11,8 @@ import numpy as np
 from descheduler.plans.problem.builder import IN_USE, BuiltProblem
 from descheduler.solver.problem import Item, Problem
 from policies.plans.purposes.base import Exchange
+from policies.plans.relief_spread import nodes_that_pile_up
+from policies.plans.spread_losses import settled_occupancy
 from policies.values.resources import CPU
 from policies.values.signals import Floats
 
@@ -22,7 +25,7 @@ def for_relief(built: BuiltProblem, exchange: Exchange | None) -> BuiltProblem:
 
     A node on which such a pod fits already is closed to it. That would be a single move, which its rule has refused.
     """
-    problem = built.problem
+    problem = _keeping_spread(built)
     free = _free(problem)
     leaving = {at: item for at, item in enumerate(problem.items) if item.must_leave}
     for at, item in leaving.items():
@@ -30,6 +33,21 @@ def for_relief(built: BuiltProblem, exchange: Exchange | None) -> BuiltProblem:
     most = min(_MOST_MOVES * len(leaving), problem.max_disruptions or 0)
     built = replace(built, problem=replace(problem, max_disruptions=most))
     return built if exchange is None else _with_exchange(built, exchange)
+
+
+def _keeping_spread(built: BuiltProblem) -> Problem:
+    """Close to each pod the nodes on which its workload's replicas would pile up."""
+    problem = built.problem
+    occupancy = settled_occupancy(built.context)
+    rows = [occupancy.rows.row[node] for node in built.nodes]
+    by_closed_sites = defaultdict[tuple[int, ...], list[int]](list)
+    for at, (pod, item) in enumerate(zip(built.pods, problem.items, strict=True)):
+        piling = nodes_that_pile_up(pod, occupancy, must_leave=item.must_leave)
+        if piling.any():
+            by_closed_sites[tuple(np.flatnonzero(piling[rows]).tolist())].append(at)
+    for sites, members in by_closed_sites.items():
+        problem = _closed_to(problem, members, sites)
+    return problem
 
 
 def _with_exchange(built: BuiltProblem, exchange: Exchange) -> BuiltProblem:

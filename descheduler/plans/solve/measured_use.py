@@ -21,6 +21,7 @@ from policies.eviction.known_load import KnownLoad
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.relief_gain import RELIEF_GAIN, check_relief_pays
+from policies.plans.relief_spread import RELIEF_SPREAD, check_relief_spread
 from policies.plans.spread_losses import find_spread_losses, nodes_that_avoid, settled_occupancy
 from policies.plans.surges import order_surges
 from policies.plans.targets import PlanTargets
@@ -56,7 +57,7 @@ def solve_with_own_use(
             return _with_less_loss(replace(computed, plan=answer), asked, solve, measure=measure, stop=stop)
         if answer.rail != NO_HEADROOM or solves == _MOST_SOLVES or stop.is_set():
             # Without a state, the cluster does not count as solved.
-            state = first.state if answer.rail in {NO_HEADROOM, RELIEF_GAIN} else ""
+            state = first.state if answer.rail in {NO_HEADROOM, RELIEF_GAIN, RELIEF_SPREAD} else ""
             return replace(computed, plan=None, why_none=answer.rail, refusal=answer, state=state, question=question)
         load = measure(pods_concerned(moved, (step.target for step in computed.plan.disruptions), context))
         asked = _knowing(asked, load)
@@ -145,4 +146,5 @@ def _judge(plan: Plan, context: EvictionContext, question: SolveInput, *, surge_
         plan = plan if stuck else ordered
         targets = PlanTargets(plan, context, question.purpose)
     refusal = targets.first_refusal(plan.disruptions) or targets.check_placements()
+    refusal = refusal or check_relief_spread(plan, context, question.purpose, leaving=question.relief)
     return refusal or check_relief_pays(plan, context, question.purpose) or plan

@@ -46,6 +46,13 @@ def test_a_list_of_namespaces_narrows_the_rights_over_pods_but_not_over_nodes(tm
     assert json.loads(check(tmp_path, text, "-ojson"))["mayAct"]["namespaces"]["include"] == ["shop"]
 
 
+def test_relief_is_not_named_if_no_load_is_measured(tmp_path):
+    text = check(tmp_path, ENFORCING + "signals: {source: none}")
+
+    assert "plan.trigger" in text
+    assert "plan.relief" not in text
+
+
 def test_the_descheduler_alone_only_repairs_and_cleans_up():
     text = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nsignals: {source: none}\n"
     text += "rules: {nodeTaints: {}, failedPods: {}}"

@@ -66,18 +66,46 @@ def test_single_replicas_trade_places_without_a_gap(shop):
     assert [record.rule for record in records] == ["relief"] * 2
 
 
+def fill_requests(shop, *, on_n3, layout="extender"):
+    """`web` overloads n1, and fits on n2 or n3 only if the pod there joins the other."""
+    shop.deploy("batch", "n1", uses=5.8, requests=2, annotations=PINNED)
+    shop.deploy("web", "n1", uses=3, spec=pod_spec(grace=1, requests={"cpu": "6"}))
+    spec = pod_spec(grace=1, requests={"cpu": "3"})
+    if on_n3 == "small":
+        shop.deploy("small", "n2", "n3", uses=0.2, spec=spec)
+    else:
+        shop.deploy("small", "n2", uses=0.2, spec=spec)
+        shop.deploy(on_n3, "n3", uses=0.2, spec=spec, annotations=PINNED)
+    shop.enforce(steering={"by": layout}, scope={"schedulerNames": ["default-scheduler"], "enrolment": False})
+
+
 @pytest.mark.parametrize("layout", ["extender", "webhook"])
 def test_a_pod_makes_way_where_requests_leave_no_room(layout):
     with RecommendedShop() as shop:
-        shop.deploy("batch", "n1", uses=5.8, requests=2, annotations=PINNED)
-        shop.deploy("web", "n1", uses=3, spec=pod_spec(grace=1, requests={"cpu": "6"}))
-        shop.deploy("small", "n2", "n3", uses=0.2, spec=pod_spec(grace=1, requests={"cpu": "3"}))
-        shop.enforce(steering={"by": layout}, scope={"schedulerNames": ["default-scheduler"], "enrolment": False})
+        fill_requests(shop, on_n3="other", layout=layout)
 
         run_until_a_plan_ends(shop, 240)
 
         assert shop.evicted() == ["small", "web"]
         assert [step.verb for plan in plans(shop) for step in plan.entries] == ["surge"] * 2
+
+
+def test_no_pod_makes_way_by_joining_its_sibling():
+    with RecommendedShop() as shop:
+        fill_requests(shop, on_n3="small")
+
+        shop.wait(240)
+
+        assert (plans(shop), shop.places("small")) == ([], {"n2": 1, "n3": 1})
+
+
+@pytest.mark.slow
+def test_no_pods_trade_places_without_the_rule_that_prices_their_moves(shop):
+    crowd(shop, rules={"expectedOverload": {"enabled": False}})
+
+    shop.run(60)
+
+    assert (plans(shop), shop.evicted()) == ([], [])
 
 
 @pytest.mark.slow

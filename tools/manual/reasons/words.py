@@ -107,6 +107,7 @@ def _plans() -> Iterator[str]:
         "descheduler/plans/problem/by_purpose.py",
         "descheduler/plans/solve/request_solver.py",
         "descheduler/consolidation/*.py",
+        "policies/plans/relief_*.py",
     )
     yield as_list([*(proof for proof in members(Proof) if proof.advice), *skips])
     yield "### Why a plan was aborted"
