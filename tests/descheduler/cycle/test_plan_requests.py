@@ -12,9 +12,10 @@ from tests.descheduler.cycle.daily_load import site_of
 from tests.descheduler.cycle.stuck_cluster import NODES, PODS
 
 
-def with_relief(nodes, pods=PODS):
+def with_relief(nodes, pods=PODS, *, calm_step=60.0):
     site = site_of(nodes, pods)
-    site.policy = site.policy.model_copy(update={"plan": Plan(relief=True)})
+    signals = site.policy.signals.model_copy(update={"calm_step": calm_step})
+    site.policy = site.policy.model_copy(update={"plan": Plan(relief=True), "signals": signals})
     return site
 
 
@@ -42,7 +43,7 @@ def test_a_request_covers_the_nodes_of_one_rule_and_resource(differs, sizes, mon
             request_relief(self, [first, second], *others, **options)
 
     monkeypatch.setattr(PlanRequester, "_request_relief", with_another_cause)
-    process = with_relief({"n1": 1.03, "n2": 0.6, "n3": 1.03}, PODS | {"large": ("n3", 1.5)}).process()
+    process = with_relief({"n1": 1.03, "n2": 0.6, "n3": 1.03}, PODS | {"large": ("n3", 1.5)}, calm_step=0.0).process()
     asked = []
 
     for _ in range(2):
@@ -62,10 +63,7 @@ def test_no_request_if_a_single_move_pays():
 
 
 def test_searches_for_the_same_pods_grow_rarer():
-    site = with_relief(NODES)
-    signals = site.policy.signals.model_copy(update={"calm_step": 60.0})
-    site.policy = site.policy.model_copy(update={"signals": signals})
-    process = site.process()
+    process = with_relief(NODES).process()
     moments = set()
 
     for _ in range(120):

@@ -91,7 +91,8 @@ def test_a_relief_plan_leaves_a_busy_worker_until_it_opts_in(worker_nodes):
     with RecommendedShop() as shop:
         shop.deploy("base", "n1", uses=5.8, annotations=PINNED)
         shop.deploy(large, "n1", uses=3, spec=pod_spec(requests={"cpu": "6"}))
-        shop.deploy(small, "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
+        shop.deploy(small, "n2", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
+        shop.deploy("other", "n3", uses=0.2, requests=3, annotations=PINNED)
         shop.enforce()
         shop.wait(240)
         assert shop.records() == []

@@ -26,7 +26,8 @@ def exchange(shop):
 
 
 def relief(shop):
-    shop.deploy("small", "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
+    shop.deploy("small", "n2", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
+    shop.deploy("other", "n3", uses=0.2, requests=3, annotations=PINNED)
     shop.deploy("web", "n1", uses=3, spec=pod_spec(requests={"cpu": "6"}))
 
 

@@ -38,17 +38,19 @@ def test_a_pod_makes_way_only_once_it_is_as_old_as_a_single_move_requires(least_
         assert sorted(shop.evicted()) == evicted
 
 
-@pytest.mark.parametrize("replicas", [2, 3])
-def test_as_shipped_no_pod_is_evicted_first_to_make_way(replicas):
+@pytest.mark.parametrize(
+    ("replicas", "annotations", "evicted"), [(2, EVICTED_FIRST, []), (3, EVICTED_FIRST, []), (2, {}, ["small", "web"])]
+)
+def test_as_shipped_no_pod_is_evicted_first_to_make_way(replicas, annotations, evicted):
     with RecommendedShop(nodes=4) as shop:
         shop.deploy("batch", "n1", uses=5.8, requests=2, annotations=PINNED)
         shop.deploy("web", "n1", uses=3, spec=pod_spec(grace=1, requests={"cpu": "6"}))
         small = pod_spec(grace=1, requests={"cpu": "3"})
-        shop.deploy("small", *["n2", "n3", "n4"][:replicas], uses=0.2, annotations=EVICTED_FIRST, spec=small)
-        if replicas == 2:
-            shop.server.put(merged(shop.server.find("nodes", "n4"), {"spec": {"unschedulable": True}}))
+        shop.deploy("small", *["n2", "n4", "n4"][:replicas], uses=0.2, annotations=annotations, spec=small)
+        shop.deploy("other", "n3", uses=0.2, requests=3, annotations=PINNED)
+        shop.server.put(merged(shop.server.find("nodes", "n4"), {"spec": {"unschedulable": True}}))
         shop.enforce()
 
         shop.wait(120)
 
-        assert shop.evicted() == []
+        assert shop.evicted() == evicted

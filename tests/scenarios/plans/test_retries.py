@@ -15,8 +15,8 @@ def block_by_load(shop, need, *, cores):
     """The pod of web on n1 fits only on n2, only after small has gone to n3, and only if busy uses fewer cores."""
     shop.deploy("web", "n1", "n4", "n4", uses=3, requests=4)
     shop.deploy("busy", "n2", uses=cores, requests=3.5)
-    shop.deploy("small", "n2", "n3", "n3", uses=0.1, requests=1.5)
-    shop.deploy("wall", "n3", uses=0.1, requests=3)
+    shop.deploy("small", "n2", "n4", "n4", uses=0.1, requests=1.5)
+    shop.deploy("wall", "n3", uses=0.1, requests=6)
     need(shop)
     shop.run(120)
     assert shop.evicted() == []

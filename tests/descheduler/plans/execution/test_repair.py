@@ -221,9 +221,9 @@ def test_relief_whose_victim_is_gone_does_not_become_a_plan_for_pending_pods():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("trigger", "evicted"), [("off", 0), ("periodic", 1)])
+@pytest.mark.parametrize("trigger", ["off", "periodic"])
 @pytest.mark.parametrize("victim", ["uid-gone", "uid-hungry-0"])
-def test_relief_that_moves_no_victim_serves_pending_pods_only_with_a_trigger(victim, trigger, evicted):
+def test_relief_that_moves_no_victim_serves_no_pending_pod(victim, trigger):
     site = paper(grace=1, policy=plan_policy(relief=True, trigger=trigger))
     site.node("n3")
     site.workload("hungry", "n3", cpu=1000)
@@ -231,4 +231,4 @@ def test_relief_that_moves_no_victim_serves_pending_pods_only_with_a_trigger(vic
 
     started(site).attempt("relief", relief=[victim])
 
-    assert len(site.evictions()) == evicted
+    assert site.evictions() == []
