@@ -77,7 +77,6 @@ class PlanRequester:
         # A plan has the limits and the price of one rule, and exchanges pods on one node. So the nodes take turns.
         policy = state.policy
         proposal = stuck[_turn_at(at, policy) % len(stuck)].proposal
-        rule = _limiting_rule(proposal, policy)
         alike = (outcome for outcome in stuck if _cause(outcome.proposal, state) == _cause(proposal, state))
         gain = proposal.candidates[0].gain
         purpose = RelieveNodes(proposal.rule, _exchange(proposal), gain if isinstance(gain, OverloadGain) else None)
@@ -128,12 +127,6 @@ def _is_for_overload(proposal: Proposal, policy: Policy) -> bool:
 def _cause(proposal: Proposal, state: CycleState) -> tuple[str, str | None]:
     """Return a proposal's rule, and the resource that its node is short of."""
     return proposal.rule, state.analysis.contention.contested_on(proposal.node or "") if state.analysis else None
-
-
-def _limiting_rule(proposal: Proposal, policy: Policy) -> str:
-    """Return the proposal's rule if it has limits of its own. Otherwise the name is empty."""
-    settings = policy.rules.get(proposal.rule)
-    return proposal.rule if settings and settings.limits else ""
 
 
 def _exchange(proposal: Proposal) -> Exchange | None:
