@@ -10,6 +10,7 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import Final
 
+from policies.values.pods import MOVE_FOR_LOAD
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import Raw, merged
 from simulator.loads import DemandModel, Machine, Profile
@@ -64,7 +65,14 @@ class TracePlayback:
 
     def _arrive(self, workload: TraceWorkload) -> None:
         spec = {"priorityClassName": f"p{workload.priority}", "terminationGracePeriodSeconds": 0}
-        raw = deployment(workload.name, namespace="default", replicas=workload.replicas, cores=0, spec=spec)
+        raw = deployment(
+            workload.name,
+            namespace="default",
+            replicas=workload.replicas,
+            cores=0,
+            annotations={MOVE_FOR_LOAD: "true"},  # a bare ReplicaSet cannot surge, so `onlySafeMoves` would pin it
+            spec=spec,
+        )
         container = raw["spec"]["template"]["spec"]["containers"][0]
         container["resources"]["requests"] = _amounts(workload.milli_cpu, workload.memory_bytes)
         self.cluster.server.put(raw | {"kind": "ReplicaSet"})

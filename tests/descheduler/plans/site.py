@@ -49,7 +49,8 @@ def plan_policy(*, enforce: Sequence[str] = ("*",), **plan: Any) -> Policy:
     """Return a policy that carries out plans; floor and age are 0, as in the paper's example, unless given."""
     eviction = {"minReadyReplicas": 0, "minPodAge": "0s"} | plan.pop("eviction", {})
     defaults = {"trigger": "periodic", "eviction": eviction}
-    return make_policy(enforce=enforce, plan=defaults | plan)
+    for_relief = {"eviction": {"minReadyReplicas": 0, "minPodAge": "0s"}} if plan.get("relief") else {}
+    return make_policy(enforce=enforce, plan=defaults | plan, **for_relief)
 
 
 @dataclass

@@ -81,7 +81,7 @@ def policy_of(trigger: str, variant: PlacementVariant) -> str:
     """Return the policy of a run as YAML."""
     if variant.preset:
         scope = {"schedulerNames": ["default-scheduler"], "enrolment": False}
-        signals = {"source": "none"}  # the traces have requests, but no usage
+        signals = {"source": "none"}  # pods use less than they request, so no node is ever overloaded
         return yaml.safe_dump({"preset": variant.preset, "enforce": ["*"], "scope": scope, "signals": signals})
     plan = variant.plan | {"trigger": trigger, "timeLimit": f"{variant.seconds:g}s"}
     return yaml.safe_dump(merged(yaml.safe_load(_POLICY.read_bytes()), {"plan": plan}))
