@@ -43,6 +43,18 @@ def test_a_plan_evicts_one_pod_to_place_one():
     assert found.wait_per_replica == pytest.approx(found.latency * 4 / 3)
 
 
+@pytest.mark.slow
+def test_the_shipped_preset_makes_room_too_once_the_pods_are_old_enough():
+    trace = fragmented(arrival=320, departure=400)
+    web, batch = trace.workloads
+    trace = trace.model_copy(update={"seconds": 360, "workloads": (web.model_copy(update={"departure": 400}), batch)})
+    policy = "{preset: recommended-v2, enforce: ['*'], scope: {schedulerNames: [default-scheduler], enrolment: false}}"
+
+    found = TracePlayback(trace, policy).run()
+
+    assert (found.placed_by_plans, found.never_ran) == (1, 0)
+
+
 @pytest.mark.parametrize("preemption", [False, True])
 def test_preemptions_are_counted_apart(preemption):
     found = TracePlayback(fragmented(priority=1), preemption=preemption).run()
