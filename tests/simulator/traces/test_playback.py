@@ -44,6 +44,7 @@ def test_a_plan_evicts_one_pod_to_place_one():
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("signal/cpu.node: gave no series")  # it starts before the first scrape
 def test_the_shipped_preset_makes_room_too_once_the_pods_are_old_enough():
     trace = fragmented(arrival=320, departure=400)
     web, batch = trace.workloads
