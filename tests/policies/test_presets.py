@@ -78,7 +78,7 @@ def test_the_shipped_preset_differs_from_the_defaults_only_in_what_bayplan_may_d
             "placeholder_room",
         },
         "drains": {"enabled"},
-        "plan": {"trigger": True, "eviction": {"limits", "victims_per_workload"}},
+        "plan": {"trigger": True, "relief": True, "eviction": {"limits", "victims_per_workload"}},
     }
     default = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
 

@@ -3,7 +3,7 @@
 import pytest
 
 from simulator.kube.objects import merged
-from tests.scenarios.load.test_relief import crowd, run_until_a_plan_ends
+from tests.scenarios.load.stuck_shop import crowd, run_until_a_plan_ends
 from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
 from tests.scenarios.shop import Shop
