@@ -14,7 +14,10 @@ from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.drains")
 _RETRY_AFTER: Final = 5.0  # seconds, as kubectl does
-_HAS_LEFT: Final = frozenset({AnswerKind.ACCEPTED, AnswerKind.TERMINATING, AnswerKind.GONE})
+# The pod has left, or has just changed. The caller's own retry may have evicted it a moment earlier.
+_NO_TROUBLE: Final = frozenset(
+    {AnswerKind.ACCEPTED, AnswerKind.TERMINATING, AnswerKind.GONE, AnswerKind.REPLACED, AnswerKind.CONFLICT}
+)
 
 
 class MoveFinisher:
@@ -34,5 +37,5 @@ class MoveFinisher:
         self._retries_at[pod.uid] = now + _RETRY_AFTER
         youngest = max(successors, key=lambda successor: successor.created_at, default=None)
         answer = self._evictor.evict_detached(pod, replacement=youngest, grace_seconds=hold.grace_seconds)
-        level = logging.INFO if answer.kind in _HAS_LEFT else logging.WARNING
+        level = logging.INFO if answer.kind in _NO_TROUBLE else logging.WARNING
         _LOG.log(level, "eviction of %s for %s: %s", hold, hold.caller, answer)
