@@ -113,8 +113,7 @@ class PlanProgressMonitor:
         seen = self._seen
         if seen is None or seen[0] is not cluster or seen[1] is not self.validated:
             found = self.progress(cluster)
-            abort = found.abort
-            seen = self._seen = cluster, self.validated, replace(found, abort=abort)
+            seen = self._seen = cluster, self.validated, found
         return cluster, seen[2]
 
     def end(self, progress: Progress, late: str) -> PlanEnd | None:
