@@ -215,7 +215,7 @@ class Scraper:
         }
         values = {metric: self._noisy(names, samples) for metric, (names, samples) in exact.items()}
         values |= _cpu_usage(shared, cores, node=values[f"{DEMAND}.node"], pod=values[f"{DEMAND}.pod"])
-        for prefix in (CPU, DEMAND):
+        for prefix in (CPU, DEMAND, BANDWIDTH):
             values |= targets.by_workload(prefix, values[f"{prefix}.pod"])
         values |= self.memory.samples(targets, self.server.peek("nodes"), now)
         idle = {"node": Samples(nodes, np.zeros(len(nodes))), "pod": Samples(pods, np.zeros(len(pods)))}

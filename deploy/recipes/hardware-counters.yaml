@@ -45,6 +45,13 @@ policy:
           sum by (namespace, pod) (max by (node_id, namespace, pod, container) (
           rate(container_memory_bandwidth_bytes{container!="",pod!="",$selector}[$rateWindow])))
         podPer: one  # bytes per second, normalised by zero and full
+        # The same by workload, whose name is the pod's without the generated suffixes. It tells heavy pods from light.
+        workload: >-
+          sum by (namespace, workload) (label_replace(label_replace(
+          max by (node_id, namespace, pod, container) (
+          rate(container_memory_bandwidth_bytes{container!="",pod!="",$selector}[$rateWindow])),
+          "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+          "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))
         # Seconds since the newest sample.
         age: >-
           time() - max by (node) (max_over_time(timestamp(

@@ -278,7 +278,12 @@ class NodeScoreCache:
             scored = tuple(name for name in nodes if name not in left_out)
             saturation = compute_saturation(history, policy.signals, nodes=scored)
             expected = LoadEstimator(
-                saturation=saturation, signals=policy.signals, nodes=nodes, ratios=use.ratios, replicas=use.replicas
+                saturation=saturation,
+                signals=policy.signals,
+                nodes=nodes,
+                ratios=use.ratios,
+                replicas=use.replicas,
+                mixes=use.mixes,
             )
             saturation = doubt_leftovers(expected, policy, self._cache.pods_on)
             loads = expected.of_all(self._cache.all_turns(now=now))

@@ -22,6 +22,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.buoyancy.expected_use import ExpectedUse, ReplicaUse
+from policies.buoyancy.resource_mix import Requested, find_mixes
 from policies.buoyancy.saturation import Anchors, Saturation, amount, capacity, per_unit
 from policies.model.signals import Signals
 from policies.model.workload_names import SHORTEST_CUT, full_names
@@ -34,7 +35,6 @@ from policies.values.resources import PODS
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, UseHistory
 
 type Ratio = Callable[[Pod, str], float]
-Requested = Mapping[str, Mapping[str, int]]
 type Ratios = Mapping[tuple[str, str], float]
 type Shape = tuple[int | None, ...]
 
@@ -386,7 +386,21 @@ def estimate_use(
             unseen = _unseen_replicas(turns, SampleWindow(newest=read_at, rate_window=signal.rate_window))
             by_resource[name] = _replica_use(readings.workload, readings.history, requested=requested, unseen=unseen)
     ratios = use_ratios(history, signals=signals, requested=requested, turns=turns)
-    return ExpectedUse(ratios=ratios, replicas=by_resource)
+    mixes = find_mixes(signals, requested, partial(_present_use, history, signals, requested, turns))
+    return ExpectedUse(ratios=ratios, replicas=by_resource, mixes=mixes)
+
+
+def _present_use(
+    history: SignalHistory, signals: Signals, requested: Requested, turns: Sequence[PodTransition], resource: str
+) -> dict[str, float]:
+    """Return what one replica of each measured workload uses now."""
+    readings = history.resources.get(resource)
+    if readings is None or (total := readings.workload) is None or not total.objects:
+        return {}
+    read_at = float(history.times[-1]) - _carried_for(total)
+    unseen = _unseen_replicas(turns, SampleWindow(newest=read_at, rate_window=signals.resources[resource].rate_window))
+    use = total.values[:, -1] / _measured_replicas(total, requested, unseen)
+    return dict(zip(total.objects, use.tolist(), strict=True))
 
 
 def estimate_use_of(

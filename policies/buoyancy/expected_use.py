@@ -16,6 +16,7 @@ from typing import Final
 
 import numpy as np
 
+from policies.buoyancy.resource_mix import ResourceMix
 from policies.buoyancy.saturation import amount
 from policies.values.pods import Pod
 from policies.values.signals import Floats
@@ -90,11 +91,13 @@ class ExpectedUse:
     `replicas` holds the workloads with a history, by resource. A pod of any other workload is expected to use its
     request times its entry in `ratios`, which is keyed by workload and resource, or else just its request.
     `residents` lists the workload of each pod by node, if there is a history and the pods were at hand.
+    `mixes` tells heavy pods from light ones, by each resource that no pod can request.
     """
 
     ratios: Mapping[tuple[str, str], float] = field(default_factory=dict)
     replicas: Mapping[str, ReplicaUse] = field(default_factory=dict)
     residents: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    mixes: Mapping[str, ResourceMix] = field(default_factory=dict)
     _sums: dict[str, tuple[Sequence[str], Floats]] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     def present(self, pod: Pod, workload: str, resource: str) -> float:

@@ -15,6 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.buoyancy.assumed_load import LoadEstimator, with_load
+from policies.buoyancy.bottleneck import find_bottleneck
 from policies.buoyancy.contention import headroom
 from policies.buoyancy.expected_overload import (
     NodeLoads,
@@ -138,6 +139,9 @@ class RiskRanking:
         self._services: ServiceCosts | None = None
         if tolerances.services:
             self._services = ServiceCosts(tolerances, standings.nodes, model=self._model, scenarios=_SCENARIOS)
+        self.bottleneck = find_bottleneck(standings, estimator.mixes, pods_per_node=self._pods_per_node)
+        mixed = self.bottleneck.resource if self.bottleneck else None
+        self._avoided_if_busy = [index for index in self._others if standings.resources[index] != mixed]
         self._fill(slice(count), standings.loads, workloads)
 
     @property
@@ -199,12 +203,24 @@ class RiskRanking:
         use = self._use(pod)
         workload = workload_of(pod)
         risks = self._overload_risks(workload, use, rows)
+        if self.bottleneck:
+            risks = risks._replace(cost=risks.cost + self.mix_costs(pod, rows))
         if self._services is None or self._cpu is None:
             return risks
         cores = use[self._cpu.columns]
         if not self._estimator.has_history(workload, CPU):
             cores = np.maximum(cores, self._cpu.unknown_use)
-        return risks.plus(self._services.risks(service_of(pod, self._tolerances), rows, cores))
+        for_services = self._services.risks(service_of(pod, self._tolerances), rows, cores)
+        if self.bottleneck:  # tolerated loads are of CPU, so they would blame it for what the bottleneck does
+            for_services.cost.fill(0.0)
+        return risks.plus(for_services)
+
+    def mix_costs(self, pod: Pod, rows: NDArray[np.intp]) -> Floats:
+        """Return the part of each fully measured node's cost that comes from the cluster's bottleneck."""
+        if self.bottleneck is None or self._cpu is None:
+            return np.zeros(len(rows))
+        pod_cpu = self._use(pod)[self._cpu.columns][0] * self._cpu.share_per_unit.take(rows)
+        return self.bottleneck.costs(pod, rows, pod_cpu=pod_cpu, node_cpu=self._cpu.load[rows, 0])
 
     def _overload_risks(self, workload: str, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NodeRisks:
         limit = self._model.limit
@@ -465,6 +481,8 @@ class RiskRanking:
         self._weights[rows] = np.where(known[:, None], weights, 0.0)
         self._ceilings[rows] = np.where(known, ceilings, UNRANKED)
         self._fill_contention(rows, scores, certain, ranked=known)
+        if self.bottleneck:
+            self.bottleneck.fill(rows, workloads)
         if self._cpu is not None:
             self._fill_busy_room(rows, certain, self._cpu, ranked=known)
 
@@ -482,7 +500,7 @@ class RiskRanking:
         newest = self._standings.newest
         threshold = self._buoyancy.filter_below
         present_headroom = headroom(scores)
-        unforecast_headroom = np.where(ranked, headroom(scores[self._others]), present_headroom)
+        unforecast_headroom = np.where(ranked, headroom(scores[self._avoided_if_busy]), present_headroom)
         contended = below(unforecast_headroom, threshold + NEAR_LIMIT)
         congested = below(headroom(certain), threshold)
         contended |= below(present_headroom, threshold) & ~congested  # it may be overloaded

@@ -166,7 +166,8 @@ class ResourceSignal(Section):
     workload: Query | None = Field(
         default=None,
         description="The usage by namespace and workload, in the unit of requests. It predicts the load of new pods "
-        "of an `additive` resource. Without it, Bayplan uses their requests.",
+        "of an `additive` resource. Without it, Bayplan uses their requests. If no pod can request the resource, its "
+        "unit is that of `full`.",
     )
     history: Query | None = Field(
         default=None,

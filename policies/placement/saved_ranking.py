@@ -1,13 +1,16 @@
 """Saves the history of use in a snapshot, and ranks a snapshot's nodes as the extender would have."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
+from statistics import fmean
 
 import numpy as np
 
-from policies.buoyancy.assumed_load import LoadEstimator
+from policies.buoyancy.assumed_load import LoadEstimator, requested_by_workload
 from policies.buoyancy.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUse
 from policies.buoyancy.node_scores import NodeSlacks, score_nodes
 from policies.buoyancy.ranking import RiskRanking
+from policies.buoyancy.resource_mix import find_mixes
 from policies.buoyancy.saturation import Saturation
 from policies.buoyancy.slo_cost import placement_tolerances
 from policies.eviction.context import EvictionContext
@@ -46,14 +49,27 @@ def rank_snapshot(
     saturation = _saturation([standings[name] for name in nodes], policy, now=cluster.now)
     slacks = NodeSlacks(any={name: slack for name in nodes if (slack := standings[name].slack) is not None})
     replicas = saved_replica_use(cluster.pods, use=use, deviations=deviations)
+    bound = [pod for name in nodes for pod in context.view.pods_on.get(name, ())]
+    mixes = find_mixes(policy.signals, requested_by_workload(bound), lambda name: _mean_use(bound, use.get(name, {})))
     ranking = RiskRanking(
         score_nodes(saturation, include_slack=policy.included_slack, slacks=slacks),
-        LoadEstimator(saturation=saturation, signals=policy.signals, nodes=cluster.nodes, replicas=replicas),
+        LoadEstimator(
+            saturation=saturation, signals=policy.signals, nodes=cluster.nodes, replicas=replicas, mixes=mixes
+        ),
         [[service_of(pod, tolerances) for pod in context.view.pods_on.get(name, ())] for name in nodes],
         policy.buoyancy,
         tolerances=tolerances,
     )
     return ranking if ranking.usable else None
+
+
+def _mean_use(pods: Iterable[Pod], use: Mapping[str, float]) -> dict[str, float]:
+    """Return each workload's use per replica. A pod that is neither measured nor has a request is saved with 0."""
+    uses = defaultdict[str, list[float]](list)
+    for pod in pods:
+        if use.get(pod.uid):
+            uses[workload_of(pod)].append(use[pod.uid])
+    return {workload: fmean(found) for workload, found in uses.items()}
 
 
 def saved_replica_use(pods: Mapping[str, Pod], *, use: Use, deviations: Deviations) -> dict[str, ReplicaUse]:

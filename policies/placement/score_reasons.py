@@ -3,7 +3,11 @@
 from collections.abc import Sequence
 from typing import Final
 
+import numpy as np
+from numpy.typing import NDArray
+
 from policies.buoyancy.node_scores import HIGHEST_SCORE
+from policies.buoyancy.ranking import RiskRanking
 from policies.buoyancy.risk_scores import Danger, scores_by_risk
 from policies.placement.filter import PlacementView
 from policies.placement.prioritize import lacks_congested_node
@@ -27,7 +31,7 @@ def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[
     risks = ranking.risks(pod, rows)
     spread = spread_among(pod, siblings_to_avoid(pod, view.siblings_of), ranking, rows)
     scores = scores_by_risk(risks, lambda: spread, filtered_out=lacks_congested_node(rows, ranking, view.ratings))
-    best = scores.argmax()
+    best = int(scores.argmax())
 
     def reason_at(at: int) -> str:
         is_at_risk = risks.danger[at] or risks.cost[at]
@@ -38,10 +42,17 @@ def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[
         if spread.on_node[at] > spread.on_node[best] or spread.in_zone[at] > spread.in_zone[best]:
             return "other nodes keep the replicas further apart"
         if risks.cost[at] > risks.cost[best]:
-            return "it would be near overload, or near the load that a service tolerates"
+            return _cost_reason(pod, ranking, rows[[at, best]], difference=risks.cost[at] - risks.cost[best])
         is_less_preferred = spread.avoided[at] or spread.node_preference[at] < spread.node_preference[best]
         if spread.in_flight and not is_less_preferred:
             return "it may lack room for the other pods that are being scheduled"
         return "the pod prefers other nodes"
 
     return {name: reason_at(at) for at, name in enumerate(names) if scores[at] < HIGHEST_SCORE}
+
+
+def _cost_reason(pod: Pod, ranking: RiskRanking, rows: NDArray[np.intp], *, difference: float) -> str:
+    """Return the main reason why the first of two nodes costs more than the second."""
+    if ranking.bottleneck and ranking.mix_costs(pod, rows)[0] > difference / 2:
+        return f"other nodes balance CPU and {ranking.bottleneck.resource} better with the pod"
+    return "it would be near overload, or near the load that a service tolerates"

@@ -95,7 +95,9 @@ def test_the_recipe_for_hardware_counters_measures_as_paper_does(resource: str) 
 
     found = load(yaml.safe_dump({"preset": "recommended-v2"} | added), file="policy.yaml").policy
 
-    assert found.signals.resources[resource] == policy("paper").signals.resources[resource]
+    # Only the shipped preset tells heavy workloads from light ones.
+    measured = found.signals.resources[resource].model_copy(update={"workload": None})
+    assert measured == policy("paper").signals.resources[resource]
 
 
 def test_paper_has_none_of_our_guards() -> None:
