@@ -11,6 +11,7 @@ from descheduler.plans.measurements import LoadMeasurements
 from descheduler.reporting import reporter
 from policies.model.policy import Policy
 from policies.placement.saved_ranking import save_deviations
+from policies.scope import workload_of
 from policies.values.cluster import Cluster
 from policies.values.pods import live_pods
 from policies.values.records import Records
@@ -98,4 +99,7 @@ def _use(seen: LoadMeasurements, cluster: Cluster, policy: Policy) -> Use:
     """
     additive = [name for name, signal in policy.signals.resources.items() if signal.additive]
     live = [pod for pod in cluster.pods.values() if not pod.ended]
-    return {name: {pod.uid: seen.use_of(pod, name) for pod in live} for name in additive}
+    use = {name: {pod.uid: seen.use_of(pod, name) for pod in live} for name in additive}
+    for name, mix in seen.mixes.items():
+        use[name] |= {pod.uid: mix.measured[workload_of(pod)] for pod in live if workload_of(pod) in mix.measured}
+    return use

@@ -550,6 +550,7 @@ def collect_measurements(
         ratios=expected.ratios,
         replicas=expected.replicas,
         residents=expected.residents,
+        mixes=expected.mixes,
         idle=idle_workloads(workloads.get(CPU)),
     )
 

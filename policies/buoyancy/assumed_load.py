@@ -395,10 +395,11 @@ def _present_use(
 ) -> dict[str, float]:
     """Return what one replica of each measured workload uses now."""
     readings = history.resources.get(resource)
-    if readings is None or (total := readings.workload) is None or not total.objects:
+    signal = signals.resources.get(resource)
+    if signal is None or readings is None or (total := readings.workload) is None or not total.objects:
         return {}
     read_at = float(history.times[-1]) - _carried_for(total)
-    unseen = _unseen_replicas(turns, SampleWindow(newest=read_at, rate_window=signals.resources[resource].rate_window))
+    unseen = _unseen_replicas(turns, SampleWindow(newest=read_at, rate_window=signal.rate_window))
     use = total.values[:, -1] / _measured_replicas(total, requested, unseen)
     return dict(zip(total.objects, use.tolist(), strict=True))
 

@@ -27,24 +27,29 @@ _SCARCE_ABOVE: Final = 0.4  # of the average node
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Bottleneck:
-    """The scarce resource, and each node's surplus of it. The extra last row stands for all unknown nodes."""
+    """The scarce resource, and each node's measured load and surplus of it."""
 
     resource: str
     mix: ResourceMix
+    load: Floats
     surplus: Floats
     pods_per_node: float
 
     def fill(self, rows: slice, workloads: Sequence[Sequence[str]]) -> None:
         """Set some nodes from the workload of each of their pods."""
-        self.surplus[rows] = [*map(self.mix.of_node, workloads)]
+        self.surplus[rows] = [*map(self.mix.surplus_of, workloads)]
 
     def costs(self, pod: Pod, rows: NDArray[np.intp], *, pod_cpu: Floats, node_cpu: Floats) -> Floats:
         """Return how much more a pod unbalances each node than the best of them, in pods on an overloaded node.
 
         `pod_cpu` and `node_cpu` are shares of each node.
         """
-        imbalance = self.mix.of_new_pod(pod, workload_of(pod)) * self.surplus.take(rows) + pod_cpu * node_cpu
+        imbalance = self.mix.of_new_pod(pod, workload_of(pod)).surplus * self.surplus.take(rows) + pod_cpu * node_cpu
         return np.asarray(self.pods_per_node * (imbalance - imbalance.min()))
+
+    def load_with(self, pod: Pod, rows: NDArray[np.intp]) -> Floats:
+        """Return each node's load with a new pod."""
+        return self.load.take(rows) + self.mix.of_new_pod(pod, workload_of(pod)).share
 
 
 def find_bottleneck(
@@ -62,4 +67,10 @@ def find_bottleneck(
     count = len(standings.nodes)
     if totals[resource] <= max(_SCARCE_ABOVE * count, np.nansum(scores[CPU])):
         return None
-    return Bottleneck(resource=resource, mix=mixes[resource], surplus=np.zeros(count + 1), pods_per_node=pods_per_node)
+    return Bottleneck(
+        resource=resource,
+        mix=mixes[resource],
+        load=scores[resource],
+        surplus=np.zeros(count),
+        pods_per_node=pods_per_node,
+    )

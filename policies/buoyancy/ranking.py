@@ -204,7 +204,10 @@ class RiskRanking:
         workload = workload_of(pod)
         risks = self._overload_risks(workload, use, rows)
         if self.bottleneck:
-            risks = risks._replace(cost=risks.cost + self.mix_costs(pod, rows))
+            overloads = self.bottleneck.load_with(pod, rows) > self._model.limit
+            mix_costs = self.mix_costs(pod, rows)
+            # No mix is good enough to overload a node for it.
+            risks = risks._replace(cost=risks.cost + mix_costs + overloads * (_CONTENDED_COST + mix_costs.max()))
         if self._services is None or self._cpu is None:
             return risks
         cores = use[self._cpu.columns]

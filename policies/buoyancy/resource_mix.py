@@ -6,9 +6,10 @@ negative one. `bottleneck.py` places new pods by it.
 
 import math
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from statistics import fmean
+from typing import Final, NamedTuple
 
 from policies.model.signals import Signals
 from policies.values.pods import Pod
@@ -18,21 +19,35 @@ type Size = tuple[int, int]  # a pod's requests of CPU and memory
 type Requested = Mapping[str, Mapping[str, int]]  # the total requests of each workload's pods, by resource
 
 
+class Appetite(NamedTuple):
+    """What one pod uses, and its surplus. Both are shares of a node."""
+
+    share: float
+    surplus: float
+
+
+_NO_CLUE: Final = Appetite(share=0.0, surplus=0.0)  # it prefers no node
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ResourceMix:
-    """The surplus of one replica of each workload (`namespace/name`), and the mean of each size of pod."""
+    """The appetite of one replica of each workload (`namespace/name`), and the mean of each size of pod.
 
-    by_workload: dict[str, float]
-    by_size: Mapping[Size, float]
+    `measured` has the use per replica, in the resource's own unit, of the workloads that are no guess.
+    """
 
-    def of_new_pod(self, pod: Pod, workload: str) -> float:
-        """Return a pod's surplus, and remember it for when the pod is bound. Without any clue, it is an average pod."""
+    measured: Mapping[str, float]
+    by_workload: dict[str, Appetite]
+    by_size: Mapping[Size, Appetite]
+
+    def of_new_pod(self, pod: Pod, workload: str) -> Appetite:
+        """Return a pod's appetite, and remember it for when the pod is bound."""
         size = _size(pod.requests.amounts, replicas=1)
-        return self.by_workload.setdefault(workload, self.by_size.get(size, 0.0))
+        return self.by_workload.setdefault(workload, self.by_size.get(size, _NO_CLUE))
 
-    def of_node(self, workloads: Iterable[str]) -> float:
+    def surplus_of(self, workloads: Iterable[str]) -> float:
         """Return a node's surplus, given the workload of each of its pods."""
-        return sum(self.by_workload.get(name, 0.0) for name in workloads)
+        return sum(self.by_workload.get(name, _NO_CLUE).surplus for name in workloads)
 
 
 def find_mixes(
@@ -46,30 +61,38 @@ def find_mixes(
     for name, signal in signals.resources.items():
         if name in (CPU, MEMORY) or not (signal.additive and signal.workload and signal.pod_per == "one"):
             continue
-        if not any(name in amounts for amounts in requested.values()):
-            shares = {workload: use / (signal.full - signal.zero) for workload, use in use_per_replica(name).items()}
-            if mix := _mix(shares, use_per_replica(CPU), requested):
-                mixes[name] = mix
+        if any(name in amounts for amounts in requested.values()):
+            continue
+        if mix := _mix(use_per_replica(name), use_per_replica(CPU), requested, span=signal.full - signal.zero):
+            mixes[name] = mix
     return mixes
 
 
-def _mix(shares: Mapping[str, float], cores: Mapping[str, float], requested: Requested) -> ResourceMix | None:
+def _mix(
+    use: Mapping[str, float], cores: Mapping[str, float], requested: Requested, *, span: float
+) -> ResourceMix | None:
     replicas = {name: amounts[PODS] for name, amounts in requested.items() if amounts.get(PODS)}
-    measured = [name for name in replicas if math.isfinite(shares.get(name, math.nan) + cores.get(name, math.nan))]
+    measured = {
+        name: use[name] for name in replicas if math.isfinite(use.get(name, math.nan) + cores.get(name, math.nan))
+    }
     all_cores = math.fsum(replicas[name] * cores[name] for name in measured)
     if all_cores <= 0:
         return None
-    per_core = math.fsum(replicas[name] * shares[name] for name in measured) / all_cores
-    surplus = {name: shares[name] - per_core * cores[name] for name in measured}
+    per_core = math.fsum(replicas[name] * used for name, used in measured.items()) / all_cores
+    appetites = {name: Appetite(used / span, (used - per_core * cores[name]) / span) for name, used in measured.items()}
 
     # A workload that is not measured yet is taken to be like those that request the same.
     sizes = {name: _size(requested[name], replicas=count) for name, count in replicas.items()}
-    alike = defaultdict[Size, list[float]](list)
-    for name in measured:
-        alike[sizes[name]].append(surplus[name])
-    by_size = {size: fmean(found) for size, found in alike.items() if any(size)}
+    alike = defaultdict[Size, list[Appetite]](list)
+    for name, appetite in appetites.items():
+        alike[sizes[name]].append(appetite)
+    by_size = {size: _mean(found) for size, found in alike.items() if any(size)}
     guessed = {name: by_size[size] for name, size in sizes.items() if size in by_size}
-    return ResourceMix(by_workload=guessed | surplus, by_size=by_size)
+    return ResourceMix(measured=measured, by_workload=guessed | appetites, by_size=by_size)
+
+
+def _mean(appetites: Sequence[Appetite]) -> Appetite:
+    return Appetite(fmean(each.share for each in appetites), fmean(each.surplus for each in appetites))
 
 
 def _size(amounts: Mapping[str, int], *, replicas: int) -> Size:

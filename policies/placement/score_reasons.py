@@ -36,7 +36,7 @@ def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[
     def reason_at(at: int) -> str:
         is_at_risk = risks.danger[at] or risks.cost[at]
         if is_at_risk and not ranking.describe(names[at]):
-            return "it is not fully measured, and may be near a limit"
+            return "it is not fully measured, so it counts as no better than the median node"
         if risks.danger[at] > risks.danger.min():
             return _DANGERS[Danger(risks.danger[at])]
         if spread.on_node[at] > spread.on_node[best] or spread.in_zone[at] > spread.in_zone[best]:

@@ -348,6 +348,17 @@
     container_memory_bandwidth_bytes{node="n1",namespace="shop",pod="web-1",container="a",node_id="1"}: 0+15000x20
   expect: {'{namespace="shop",pod="web-1"}': 3000}
 
+- name: bandwidth of a workload over its pods and NUMA nodes, each counted once
+  query: [hardware-counters, memory-bandwidth, workload]
+  at: 3m
+  series:
+    container_memory_bandwidth_bytes{namespace="shop",pod="web-7d9c5b6f4-x2x4z",container="a",node_id="0",replica="a"}: 0+15000x20
+    container_memory_bandwidth_bytes{namespace="shop",pod="web-7d9c5b6f4-x2x4z",container="a",node_id="0",replica="b"}: 0+15000x20
+    container_memory_bandwidth_bytes{namespace="shop",pod="web-7d9c5b6f4-x2x4z",container="a",node_id="1"}: 0+15000x20
+    container_memory_bandwidth_bytes{namespace="shop",pod="web-7d9c5b6f4-k8s2b",container="a",node_id="0"}: 0+30000x20
+    container_memory_bandwidth_bytes{namespace="shop",pod="db-0",container="a",node_id="0"}: 0+15000x20
+  expect: {'{namespace="shop",workload="web"}': 4000, '{namespace="shop",workload="db"}': 1000}
+
 - name: bandwidth that two Prometheus scrape counts once
   query: [paper, memory-bandwidth, node]
   at: 3m

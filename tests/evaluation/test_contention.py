@@ -106,3 +106,13 @@ def test_with_counters_and_objectives_it_beats_stock_where_pods_have_room_to_mov
     results = load(EXPERIMENTS[experiment])
 
     assert paired(results.where(variant=PROTECTING), results.where(variant="stock"), "compliance").mean > 0
+
+
+@pytest.mark.parametrize("experiment", ["overload-8", "overload-100"])
+def test_with_counters_and_objectives_it_beats_stock_in_a_full_cluster(experiment):
+    results = load(EXPERIMENTS[experiment])
+
+    gain = paired(results.where(variant=PROTECTING), results.where(variant="stock"), "compliance")
+
+    assert gain.mean > 0
+    assert gain.excludes_zero

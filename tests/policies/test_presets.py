@@ -9,14 +9,12 @@ import yaml
 from pydantic.alias_generators import to_snake
 
 from bayplan.policy.command import load_preset, preset_names, preset_text
-from policies.model.loading import load
 from policies.model.policy import Policy, adaptive_queries, rate_window, with_rate_windows
 from policies.model.signals import Prometheus, Signals
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query, recent_labels_query, selectors
 from tests.policies.preset_queries import CASES, policy
 from tests.promtool import run_promtool
 
-HARDWARE_COUNTERS = Path(__file__).parents[2] / "deploy" / "recipes" / "hardware-counters.yaml"
 WARNINGS = {
     "paper": [
         "buoyancy.descheduleAfter",
@@ -91,9 +89,7 @@ def test_only_the_shipped_preset_protects_services() -> None:
 
 @pytest.mark.parametrize("resource", ["llc", "memory-bandwidth"])
 def test_the_recipe_for_hardware_counters_measures_as_paper_does(resource: str) -> None:
-    added = yaml.safe_load(HARDWARE_COUNTERS.read_text())["policy"]
-
-    found = load(yaml.safe_dump({"preset": "recommended-v2"} | added), file="policy.yaml").policy
+    found = policy("hardware-counters")
 
     # Only the shipped preset tells heavy workloads from light ones.
     measured = found.signals.resources[resource].model_copy(update={"workload": None})

@@ -6,10 +6,14 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from descheduler.cycle.live_snapshot import take_live_snapshot
+from evaluation.contention.scenarios import ScenarioPlayback, overload
+from evaluation.contention.variants import PROTECTING, VARIANTS
 from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
 from extender.scores.cache import NodeScoreCache, Readings
 from policies.buoyancy.expected_use import HISTORY_POINTS, history_times
 from policies.eviction.context import EvictionContext
+from policies.model.loading import load
 from policies.placement.filter import PlacementView
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.saved_ranking import rank_snapshot
@@ -17,8 +21,11 @@ from policies.placement.score_reasons import explain_scores
 from policies.placement.siblings import Siblings
 from policies.scope import workload_of
 from policies.values.signals import UseHistory
+from simulator.prometheus import simulated_reader
+from sources.snapshots.reading import parse_snapshot
+from sources.snapshots.snapshot import dump_snapshot
 from tests import recordings
-from tests.builders import NOW, make_cluster, make_node, make_resources
+from tests.builders import NOW, make_node, make_resources
 from tests.extender.scores.ranked import pod, tolerances
 from tests.policies.placement.measured import make_grid, make_history
 
@@ -41,7 +48,7 @@ class Cluster:
     """Nodes with the pods of the given workloads. `bandwidth` is what one replica uses, in % of a node."""
 
     def __init__(self, residents=MIXED, *, bandwidth=None, unmeasured=(), limits=None, **learned):
-        self.bandwidth = bandwidth or {"heavy": 26.0, "light": 4.0}
+        self.bandwidth = bandwidth or {"heavy": 21.0, "light": 7.0}
         self.cache = PodAndNodeCache()
         self.policy = CompiledPolicy.of(POLICY, digest="", own_namespace="bayplan-system")
         self.board = NodeScoreCache(self.cache, CompiledPolicyCache(self.policy), freed=threading.Event())
@@ -135,6 +142,12 @@ def test_no_pod_is_drawn_to_an_overloaded_node():
     assert Cluster(bandwidth={"heavy": 32.0, "light": 4.0}).best(replica("light")) == ["computes"]
 
 
+def test_a_pod_overloads_no_node_for_a_better_mix():
+    cluster = Cluster(bandwidth={"heavy": 29.5, "light": 4.0})
+
+    assert cluster.best(replica("light")) == ["computes"]
+
+
 def test_no_service_is_drawn_to_a_suspect_node():
     cluster = Cluster(limits={"light": 0.9}, suspects={"streams": NOW + 60})
 
@@ -154,19 +167,23 @@ def test_the_reason_names_the_resource():
     }
 
 
-@pytest.mark.parametrize("workload", ["heavy", "light"])
-def test_a_snapshot_is_ranked_as_by_the_extender(workload):
-    live = Cluster()
-    cluster = make_cluster(live.cache.nodes.values(), live.cache.pods())
-    bandwidth = {uid: live.bandwidth[each.owner.name] for uid, each in cluster.pods.items()}
+def test_a_snapshot_of_a_running_cluster_tells_heavy_pods_from_light_ones():
+    variant = VARIANTS[PROTECTING]
+    policy = load(variant.policy(), file="policy.yaml").policy
+    playback = ScenarioPlayback(replace(overload(3), gap=None, seconds=60, settling=0), variant, 1)
+    playback.run()
+    site = playback.cluster
 
-    saved = rank_snapshot(
-        EvictionContext(cluster=cluster, policy=POLICY, observing=True),
-        {name: live.board.standing(name) for name in MIXED},
-        use={"cpu": dict.fromkeys(cluster.pods, CORES), BANDWIDTH: bandwidth},
-        deviations={"cpu": dict.fromkeys(cluster.pods, (0.0,) * HISTORY_POINTS)},
+    taken, _ = take_live_snapshot(
+        site.server,
+        policy,
+        namespace="bayplan-system",
+        open_signals=lambda policy, inventory: simulated_reader(policy, site.scraper, inventory, site.clock),
+        clock=site.clock,
     )
 
-    new = replica(workload)
-    assert saved.bottleneck.resource == BANDWIDTH
-    assert saved.scores(new, saved.rows_of(MIXED)).tolist() == decide_prioritize(new, [*MIXED], live.view())
+    saved = parse_snapshot(dump_snapshot(taken), file="saved.json")
+    context = EvictionContext(cluster=saved.cluster, policy=policy, observing=True)
+    mix = rank_snapshot(context, saved.standings, use=saved.use, deviations=saved.deviations).bottleneck.mix
+    surplus = {workload.split("/")[1].rpartition("-")[0]: each.surplus for workload, each in mix.by_workload.items()}
+    assert surplus["moses"] > 0 > surplus["nginx"]

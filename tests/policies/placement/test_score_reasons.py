@@ -36,4 +36,4 @@ def test_each_kind_of_loss_has_its_reason():
 def test_unmeasured_node_is_not_called_overloaded():
     found = reasons({"n3": 0.1, "n4": 0.95, "n5": 0.95}, {}, more=["silent"])
 
-    assert found["silent"] == "it is not fully measured, and may be near a limit"
+    assert found["silent"] == "it is not fully measured, so it counts as no better than the median node"

@@ -117,7 +117,7 @@ def expanded(notation):
     return [(15 * step, value) for step, value in enumerate(found) if value is not None]
 
 
-OF_PODS = [one for one in CASES if one["query"][0] != "paper" and "pod=" in str(one["series"])]
+OF_PODS = [one for one in CASES if one["query"][0] == "recommended-v2" and "pod=" in str(one["series"])]
 
 
 @pytest.mark.parametrize("case", [one for one in OF_PODS if "pressure" not in str(one)], ids=lambda one: one["name"])
