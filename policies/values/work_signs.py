@@ -5,7 +5,6 @@ This module only reads words. `policies/eviction/rails/work_in_progress.py` deci
 
 import re
 from collections.abc import Iterable, Sequence
-from functools import lru_cache
 from itertools import pairwise
 from typing import Final, NamedTuple
 
@@ -150,7 +149,6 @@ def _word_in_arguments(tokens: Sequence[str]) -> str:
     return next((word for word in last_words if word in {"worker", "consumer"}), "")
 
 
-@lru_cache(maxsize=1024)  # most templates share the names of their containers and components
 def _word_in_name(name: str, *, has_port: bool) -> str:
     if _names_server(name):
         return _worker_in_name(name, has_port=has_port)
@@ -224,6 +222,5 @@ def _repository_of(image: str) -> str:
     return "/".join(path).partition(":")[0]
 
 
-@lru_cache(maxsize=1024)  # each name is asked about several times
 def _words_of(name: str) -> tuple[str, ...]:
     return tuple(_WORD.findall(name.lower()))

@@ -38,7 +38,7 @@ _EXPECTED: Final = {
     "could not convert string to float": "a number",
 }
 
-_DECODE_CACHE_SIZE: Final = 50_000  # arbitrary: far above the number of templates, far below what would fill the memory
+_DECODE_CACHE_SIZE: Final = 4096  # enough, since the pods of a template are listed and created together
 
 _MAX_INT64: Final = 2**63 - 1  # the API's own limit; keeps amounts within what arrays of integers can hold
 
@@ -86,13 +86,16 @@ class DecodeCache[T]:
     """A bounded cache of decoded parts of objects, cleared when full.
 
     Pods of one template have the same resources, constraints and labels. Sharing these values is what lets 150,000 pods
-    fit in memory and decode quickly. The key is the serialised raw part, so different parts never collide.
+    fit in memory and decode quickly.
+
+    The key is a hash of the raw part, which may be large or hold a secret. It has 64 bits, and a seed of its own in
+    each process, so two parts that are cached together do not collide in practice.
     """
 
     def __init__(self, decode: Callable[..., T], *, limit: int = _DECODE_CACHE_SIZE) -> None:
         self._decode = decode
         self._limit = limit
-        self._known: dict[str, T] = {}
+        self._known: dict[int, T] = {}
 
     def of(self, *raw: object) -> T:
         """Decode part of an object, returning the same instance for equal inputs.
@@ -100,7 +103,7 @@ class DecodeCache[T]:
         Raises:
             Whatever the decoder raises; orjson's TypeError if the raw part is not JSON.
         """
-        key = orjson.dumps(raw).decode()  # a copy, because orjson's bytes keep their whole buffer of 4 KiB or more
+        key = hash(orjson.dumps(raw))
         found = self._known.get(key)
         if found is None:
             found = self._decode(*raw)
