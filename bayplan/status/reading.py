@@ -65,7 +65,7 @@ from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import MalformedObject, rfc3339, unix_seconds_or_none
 from sources.kube.extender_proxy import get_page
 from sources.kube.related import ObjectQuery, RelatedObjects
-from sources.kube.report.slo_limits import decode_tolerances
+from sources.kube.report.slo_limits import decode_tolerances, describe_lack_of_room
 from sources.kube.report.waiting import decode_reported
 
 # The state of a descheduler that is not running and will not be started, whatever it last reported.
@@ -211,6 +211,8 @@ class StatusReader:
     ) -> Json | None:
         if not (known := decode_tolerances(report)).services:
             return None
+        if lack := describe_lack_of_room(report):
+            self._missing["some services"] = lack
         describer = ServiceDescriber(known, now=now)
         describer.add_requests((report.get("status") or {}).get("lastRun") or {}, self._inputs.find_hpa)
         if policy is not None:

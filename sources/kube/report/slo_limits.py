@@ -43,6 +43,7 @@ def _packed(known: Tolerances, services: Mapping[str, Service], use: Mapping[str
     document = {
         "at": known.at,
         "services": {name: _encode_service(service) for name, service in services.items()},
+        "leftOut": len(known.services) - len(services),
         "kinds": {name: kind for name, kind in known.kinds.items() if name in services},
         "suspects": known.suspects,
         "slowSince": known.slow_since,
@@ -88,6 +89,20 @@ def decode_last_use(report: Mapping[str, Any]) -> dict[str, float]:
         return {node: _number(share) for node, share in _unpacked(report)["use"].items()}
     except _UNREADABLE:
         return {}
+
+
+def describe_lack_of_room(report: Mapping[str, Any]) -> str | None:
+    """Say that the annotation had no room for some services; None if it had."""
+    try:
+        left_out = int(_unpacked(report).get("leftOut", 0))
+    except _UNREADABLE:
+        return None
+    if not left_out:
+        return None
+    return (
+        f"the report has no room for the {left_out} most tolerant services, so new pods are placed without regard to "
+        "them; remove the objectives that matter least"
+    )
 
 
 def _unpacked(report: Mapping[str, Any]) -> dict[str, Any]:

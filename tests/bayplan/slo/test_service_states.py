@@ -159,3 +159,13 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
 def test_use_and_pressure_add_up_to_the_load_as_printed():
     assert describe_load({"cpu": 1.108}, pressure={"cpu": 0.184}) == "cpu 111% (92% usage + 19% pressure)"
     assert describe_load({"cpu": 0.801}, pressure={"cpu": 0.001}) == "cpu 80%"
+
+
+@pytest.mark.parametrize("services", [3, 300])
+def test_status_says_if_the_report_has_no_room_for_all_services(api, services, monkeypatch):
+    monkeypatch.setattr("sources.kube.report.slo_limits._MOST_BYTES", 1000)
+    report(api, replace(KNOWN, services={f"shop/w{at}": WEB for at in range(services)}))
+
+    said = re.search(r"no room for the \d+ most tolerant services", " ".join(status().split()))
+
+    assert bool(said) is (services == 300)
