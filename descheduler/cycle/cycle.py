@@ -43,6 +43,7 @@ from descheduler.cycle.status import EvictionRight, automatic_stops, record_cycl
 from descheduler.cycle.stuck_nodes import StuckNodes
 from descheduler.cycle.surges import CycleSurges
 from descheduler.cycle.totals import TotalsCounter
+from descheduler.ledger.expiry import ExpiryClock
 from descheduler.ledger.store import Ledger, LedgerUnreadable, on_one_clock
 from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import decisions
@@ -119,6 +120,7 @@ class Cycle:
         self._tolerances = ToleranceLearner(deps.reporter)
         self._services = ServiceStates()
         self._totals = TotalsCounter(deps)
+        self._expiry = ExpiryClock(deps.clock, deps.reporter.read_last_run_time)
         self._signals = CycleSignals(
             deps.signals,
             rules=deps.rules,
@@ -160,7 +162,7 @@ class Cycle:
             self.shared.offered = None
             state = self._read_state(loaded)
             with self._timed("verify"):
-                state, landed = record_landings(self._deps, state)
+                state, landed = record_landings(self._deps, state, expires_by=self._expiry.confirmed(state.cluster.now))
                 state, judged = record_benefits(self._deps, state, loaded)
             state, choice = self._chooser.decide(state, loaded)
             self.shared.offered = (state, loaded, began) if loaded.policy.plans_on_demand else None
@@ -371,7 +373,12 @@ class Cycle:
         )
 
         new_records = [attempt.record for attempt in attempts if attempt.record is not None]
-        count_totals = partial(self._totals.count, state=state, written=(*new_records, *ended_surges))
+        count_totals = partial(
+            self._totals.count,
+            state=state,
+            written=(*new_records, *ended_surges),
+            expires_by=self._expiry.confirmed(result.at),
+        )
         with self._timed("tell"):
             self._report(result, run, outcomes, count_totals)
         return result

@@ -19,8 +19,8 @@ from policies.eviction.rails.failed_starts import LandingTimes
 from policies.model.loading import LoadedPolicy
 
 
-def record_landings(deps: CycleDependencies, state: CycleState) -> tuple[CycleState, Landed]:
-    """Record what became of earlier evictions, and delete the records that are no longer needed.
+def record_landings(deps: CycleDependencies, state: CycleState, *, expires_by: float) -> tuple[CycleState, Landed]:
+    """Record what became of earlier evictions, and delete the records that are not needed after `expires_by`.
 
     Return the state with the updated records, and the moves whose outcome has just become known.
     """
@@ -33,7 +33,7 @@ def record_landings(deps: CycleDependencies, state: CycleState) -> tuple[CycleSt
 
     # A record that was just written has a new resourceVersion, so deleting the version that we hold would fail.
     changed_names = {record.name for record, _ in written}
-    deletable = deletable_records(state.ledger.records, state.cluster, state.policy)
+    deletable = deletable_records(state.ledger.records, replace(state.cluster, now=expires_by), state.policy)
     deps.ledger_store.forget(tuple(record for record in deletable if record.name not in changed_names))
 
     landed = tuple(

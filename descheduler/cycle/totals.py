@@ -6,7 +6,7 @@ from itertools import chain
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.gains import add_gains
 from descheduler.cycle.state import CycleState
-from policies.totals.adding import add_entries, counts_after, with_first_moves
+from policies.totals.adding import add_entries, counts_after, with_first_moves, without_expired
 from policies.totals.drains import count_holds
 from policies.totals.moves import count_aftermath, count_moves, count_plan
 from policies.values.evictions import EvictionRecord
@@ -21,7 +21,9 @@ class TotalsCounter:
         self._deps = deps
         self._counted: tuple[object, ...] = ()
 
-    def count(self, account: Account, *, state: CycleState, written: Iterable[EvictionRecord]) -> Account:
+    def count(
+        self, account: Account, *, state: CycleState, written: Iterable[EvictionRecord], expires_by: float
+    ) -> Account:
         """Return the account after a cycle, which has `written` records since it read the ledger."""
         records = state.ledger.records.updated(written)
         # Older moves have been counted for good. Observed ones are counted in groups, which must stay whole.
@@ -32,6 +34,6 @@ class TotalsCounter:
         entries = [*count_aftermath(records, state.cluster, state.policy)]
         if (offered, holds, plans, account.marks) != self._counted:
             entries += chain(count_moves(offered), count_holds(holds.values(), state.policy), *map(count_plan, plans))
-        account = add_entries(account, entries, now=state.cluster.now)
+        account = without_expired(add_entries(account, entries, now=state.cluster.now), now=expires_by)
         self._counted = offered, holds, plans, account.marks
         return add_gains(account, state, records)

@@ -10,6 +10,7 @@ from typing import Final
 from descheduler.drains.events import HoldEvents
 from descheduler.drains.finishing import MoveFinisher
 from descheduler.drains.starting import SurgeStarter
+from descheduler.ledger.expiry import ExpiryClock
 from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.surge import patches
@@ -87,6 +88,7 @@ class DrainController:
         self._index: WorkloadIndex | None = None
         self._nudged = threading.Event()
         self._looks_at = self._tidies_at = self._reads_ledger_at = 0.0
+        self._expiry = ExpiryClock(deps.clock)
         self._undoes_at: dict[str, float] = {}
         self._written: dict[str, tuple[set[str], EvictionHold]] = {}  # with the versions that it has replaced
 
@@ -313,7 +315,7 @@ class DrainController:
         return stored
 
     def _tidy(self, known: Mapping[str, EvictionHold]) -> None:
-        expired = holds.expired_holds(known.values(), now=self._deps.watch.server_time.now())
+        expired = holds.expired_holds(known.values(), now=self._expiry.confirmed(self._deps.watch.server_time.now()))
         self._tidies_at = self._deps.clock.monotonic() + _TIDY_EVERY
         for hold in expired[:_DELETE_AT_ONCE]:
             try:

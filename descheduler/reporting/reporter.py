@@ -101,6 +101,13 @@ class Reporter:
                 return unix_seconds_or_none(run.get("at"))
         return None
 
+    def read_last_run_time(self) -> float | None:
+        """Return the time of the last run, of any process; None if there was none, and 0 if that cannot be read."""
+        try:
+            return unix_seconds_or_none(((self._read().get("status") or {}).get("lastRun") or {}).get("at"))
+        except api.ApiError:
+            return 0.0
+
     def is_current_for(self, policy_hash: str) -> bool:
         """Return whether the last run had this policy, and the next is not overdue; False if that cannot be read."""
         try:

@@ -36,7 +36,7 @@ def open_account(since: float) -> Account:
 
 
 def add_entries(account: Account, entries: Iterable[Entry], *, now: float) -> Account:
-    """Return the account with what is new in `entries`, and without what has expired.
+    """Return the account with what is new in `entries`.
 
     A done entry may be corrected downwards, but not by older news. An observed one only grows.
     """
@@ -61,12 +61,16 @@ def add_entries(account: Account, entries: Iterable[Entry], *, now: float) -> Ac
             rows[row] = _sum(rows.get(row, {}), amounts, {name: -amount for name, amount in before.items()})
         if amounts or known:
             marks[key] = Mark(minute, entry.observed, amounts)
+    rows = {row: figures for row, figures in rows.items() if figures}
+    return replace(account, totals=replace(account.totals, rows=rows), marks=marks)
+
+
+def without_expired(account: Account, *, now: float) -> Account:
+    """Drop the days and marks that are too old."""
     first = day_of(now) - KEPT_DAYS
-    rows = {row: figures for row, figures in rows.items() if figures and row.day >= first}
-    account = replace(account, totals=Totals(since=max(account.totals.since, first * DAY), rows=rows), marks=marks)
-    return _forget(
-        account, [key for key, mark in marks.items() if now - mark.minute * _MINUTE > _MARKS_LAST[mark.observed]]
-    )
+    rows = {row: figures for row, figures in account.totals.rows.items() if row.day >= first}
+    old_marks = [key for key, mark in account.marks.items() if now - mark.minute * _MINUTE > _MARKS_LAST[mark.observed]]
+    return _forget(replace(account, totals=Totals(since=max(account.totals.since, first * DAY), rows=rows)), old_marks)
 
 
 def add_rows(totals: Totals, added: Mapping[Row, Mapping[Figure, int]]) -> Totals:

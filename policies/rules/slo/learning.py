@@ -29,6 +29,7 @@ from policies.values.tolerances import CurvePoint, Service, Tolerances
 
 _STEADY: Final = 0.1  # of a node; after a larger change, latency and use are averages of different times
 _DOUBTFUL: Final = 0.1  # the weight of a miss that load does not explain, so that only a long one changes the curve
+_LONGEST_FADE: Final = 86_400.0  # seconds at one look, so that a wrong date erases no samples
 _STORED_LIMIT: Final = 5.0  # the weight of a limit whose samples are lost
 
 
@@ -115,7 +116,7 @@ def _kept_curve(known: Service, declared: DeclaredObjective, *, elapsed: float) 
     curve = known.curve
     if not curve and known.tolerates is not None:  # the report had no room for the samples
         curve = (CurvePoint(known.tolerates, 0.0, _STORED_LIMIT),)
-    return faded(curve, max(0.0, elapsed))
+    return faded(curve, min(max(0.0, elapsed), _LONGEST_FADE))
 
 
 def _met_samples(replicas: Sequence[Replica], curve: Sequence[CurvePoint]) -> list[CurvePoint]:

@@ -178,3 +178,42 @@ def test_moves_for_many_long_names_crowd_out_neither_the_report_nor_the_namespac
     assert len(text) <= _MOST_BYTES
     assert decode_account(text).totals == account.totals
     assert str(MOST_FOLLOWED - 1) in decode_account(text).followed.moves
+
+
+@pytest.mark.parametrize("wrong_by", [400 * DAY, 3 * DAY, -400 * DAY])
+@pytest.mark.parametrize("restarts", [False, True], ids=["one process", "a CronJob"])
+def test_a_minute_with_a_wrong_date_erases_nothing(wrong_by, restarts):
+    site = hot()
+    process = site.process()
+    process.run()
+    process.run(after=300)
+    before = stored(site), site.records().keys()
+
+    def run_for_a_minute():
+        if restarts:
+            process.elector.release()
+            run_anew(site, "b", every=60)
+        for _ in range(0 if restarts else 3):
+            process.run(after=20)
+
+    site.clock.jump(wrong_by)
+    run_for_a_minute()
+    site.clock.jump(-wrong_by)
+    run_for_a_minute()
+
+    assert stored(site).since == before[0].since
+    assert totals_in(site.server)["moves"] == 1
+    assert site.records().keys() == before[1] != set()
+
+
+def test_a_date_that_stays_lets_old_days_and_records_expire():
+    site = hot()
+    process = site.process()
+    process.run()
+    process.run(after=300)
+
+    site.clock.jump(400 * DAY)
+    for _ in range(3):
+        process.run(after=400)
+
+    assert (site.records(), stored(site).rows) == ({}, {})

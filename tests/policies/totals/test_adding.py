@@ -5,7 +5,7 @@ from dataclasses import replace
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.totals.adding import add_entries, open_account, with_fewer_marks, with_fewer_names
+from policies.totals.adding import add_entries, open_account, with_fewer_marks, with_fewer_names, without_expired
 from policies.values.totals import DAY, Entry, Figure
 from sources.kube.report.totals import decode_account, encode_account
 
@@ -16,6 +16,10 @@ def move(key, at, **fields):
     return Entry(key=str(key), at=at, **{"amounts": {Figure.MOVES: 1}, "namespace": "shop"} | fields)
 
 
+def after_cycle(account, entries, *, now):
+    return without_expired(add_entries(account, entries, now=now), now=now)
+
+
 def test_midnight_divides_the_days_whenever_they_are_counted():
     totals = add_entries(EMPTY, [move("a", 2 * DAY - 1), move("b", 2 * DAY)], now=3 * DAY).totals
 
@@ -24,8 +28,8 @@ def test_midnight_divides_the_days_whenever_they_are_counted():
 
 
 def test_a_day_is_kept_for_90_days_and_its_record_does_not_count_again():
-    kept = add_entries(EMPTY, [move("a", DAY)], now=91.5 * DAY)
-    expired = add_entries(kept, [move("a", DAY)], now=92 * DAY)
+    kept = after_cycle(EMPTY, [move("a", DAY)], now=91.5 * DAY)
+    expired = after_cycle(kept, [move("a", DAY)], now=92 * DAY)
 
     assert kept.totals.in_all(observed=False) == {"moves": 1}
     assert (expired.totals.rows, expired.marks, expired.totals.since) == ({}, {}, 2 * DAY)
@@ -35,7 +39,7 @@ def test_a_trouble_that_is_observed_for_a_month_counts_once_and_again_after_a_lo
     account = EMPTY
     for day in range(1, 50):
         seen = [move("a", day * DAY, observed=True)] if day in {*range(1, 30, 2), 45} else []
-        account = add_entries(account, seen, now=day * DAY)
+        account = after_cycle(account, seen, now=day * DAY)
 
     assert account.totals.by_day(observed=True) == {1: {"moves": 1}, 45: {"moves": 1}}
 

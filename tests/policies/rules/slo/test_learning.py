@@ -179,11 +179,21 @@ def test_twenty_nodes_are_examined_at_a_time_and_each_gets_its_turn():
 def test_a_failed_list_does_not_erase_what_was_learned(unreadable, running, days, kept):
     known = learned(look([0.81, 0.25], web=[-1.0, 0.74]))
     seen = look(QUIET, policy=make_policy("cpu"), **{app: [None] for app in running})
-    cluster = replace(seen.cluster, now=NOW + days * 86_400, unreadable=dict.fromkeys(unreadable, "timeout"))
 
-    services = learn(known, replace(seen, cluster=cluster)).services
+    for day in range(days + 1):
+        cluster = replace(seen.cluster, now=NOW + day * 86_400, unreadable=dict.fromkeys(unreadable, "timeout"))
+        known = learn(known, replace(seen, cluster=cluster))
 
-    assert [one.tolerates for one in services.values()] == [pytest.approx(0.7, abs=0.01)] * kept
+    assert [one.tolerates for one in known.services.values()] == [pytest.approx(0.7, abs=0.01)] * kept
+
+
+def test_a_look_at_a_wrong_date_does_not_erase_what_was_learned():
+    known = learned(look([0.81, 0.25], web=[-1.0, 0.74]))
+    seen = look(QUIET, web=[None])
+
+    later = learn(known, replace(seen, cluster=replace(seen.cluster, now=NOW + 365 * 86_400)))
+
+    assert [one.tolerates for one in later.services.values()] == [pytest.approx(0.7, abs=0.01)]
 
 
 @pytest.mark.parametrize("names", ["ab", "ba"])
