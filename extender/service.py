@@ -22,6 +22,7 @@ from extender.gauges import Gauges
 from extender.handler import ExtenderHandler, HandlerState
 from extender.http.admin import AdminServer, Readiness, create_admin_app
 from extender.http.app import create_app
+from extender.http.open_calls import OpenCalls
 from extender.lease import PlanAcknowledgement
 from extender.page.drains import HoldWatch
 from extender.page.frames import FrameReader
@@ -121,9 +122,12 @@ class ExtenderService:
         self._lease = self._make_lease()
 
         # What kube-scheduler and operators call.
-        self.readiness = self._make_readiness()
+        calls = OpenCalls(deps.clock)
+        self.readiness = replace(self._make_readiness(), hanging=calls.hanging)
         self._register_metrics()
-        self.app: Flask = create_app(self._handler, self.memory.metrics, clock=deps.clock, on_call=self._standby.use)
+        self.app: Flask = create_app(
+            self._handler, self.memory.metrics, clock=deps.clock, on_call=self._standby.use, calls=calls
+        )
         self.admin = None if deps.admin_port is None else self._make_admin_server(deps.admin_host, deps.admin_port)
 
         self._background = self._make_background_work()

@@ -63,11 +63,14 @@ class Liveness:
         if self._runs_in_pod() and restart_mark.exists():
             self._may_restart_at += _BETWEEN_RESTARTS
 
-    def check(self) -> LivenessAnswer:
-        """Answer a probe. If it fails, leave the cause where `bayplan status` finds it after the restart."""
-        failing = self._health.failing()
+    def check(self, *, hanging: Sequence[Crash] = ()) -> LivenessAnswer:
+        """Answer a probe. If it fails, leave the cause where `bayplan status` finds it after the restart.
+
+        Whatever is `hanging` keeps its callers waiting, so it fails the probe even soon after a restart.
+        """
+        failing = (*hanging, *self._health.failing())
         now = self._health.clock.monotonic()
-        if failing and now >= self._may_restart_at:
+        if hanging or (failing and now >= self._may_restart_at):
             self._failed_at = now
             self._announce(failing)
             return LivenessAnswer(status=HTTPStatus.SERVICE_UNAVAILABLE, failing=failing)

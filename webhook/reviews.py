@@ -8,10 +8,12 @@ from typing import Any, Final
 
 import orjson
 
+from sources.json_density import is_too_dense, most_values
 from webhook.metrics import WebhookMetrics
 from webhook.reviewer import Reviewer
 from webhook.routes import Route
 
+LARGEST_BODY: Final = 2**20  # aiohttp's own limit
 _LOG: Final = logging.getLogger("webhook.reviews")
 _LOG_EVERY: Final = 10.0  # seconds; a fault would repeat with every request
 
@@ -31,7 +33,7 @@ class ReviewEndpoint:
         with self._seconds.time():
             uid = ""
             try:
-                request = orjson.loads(body)["request"]
+                request = _decode(body)["request"]
                 uid = request["uid"] if isinstance(request["uid"], str) else ""
                 self._check(request)
             except ValueError, KeyError, TypeError, AttributeError:
@@ -55,6 +57,12 @@ class ReviewEndpoint:
             self._logged_at[cause] = now
             _LOG.exception("allowed a request to %s without a review (%s)", self._route.path, cause)
         return _encode(uid, {"allowed": True})
+
+
+def _decode(body: bytes) -> Any:  # noqa: ANN401  # any JSON
+    if is_too_dense(body, size_limit=LARGEST_BODY):
+        raise ValueError(f"expected at most {most_values(LARGEST_BODY)} JSON values in the body, got more")
+    return orjson.loads(body)
 
 
 def _encode(uid: str, response: dict[str, Any]) -> bytes:

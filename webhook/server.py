@@ -18,6 +18,7 @@ from sources.listening import is_wildcard, listen
 from sources.loopback import REMARKS_WITHHELD, is_loopback_request
 from webhook.connections import Connection, IdleCloser
 from webhook.pauses import keep_pauses_short
+from webhook.reviews import LARGEST_BODY
 from webhook.service import WebhookService
 
 _LOG: Final = logging.getLogger("webhook.server")
@@ -112,9 +113,11 @@ async def _review(service: WebhookService, listeners: Listeners, request: web.Ba
         raise web.HTTPNotFound
     if request.content_type != _JSON:
         raise web.HTTPUnsupportedMediaType
+    if (length := request.content_length or 0) > LARGEST_BODY:
+        raise web.HTTPRequestEntityTooLarge(LARGEST_BODY, length)
     try:
         async with asyncio.timeout(listeners.read_within):
-            body = await request.read()  # 413 above 1 MiB
+            body = await request.read()  # 413 once a chunked body exceeds the limit
     except OSError:  # too slow, or gone
         raise web.HTTPRequestTimeout from None
     return web.Response(body=await service.endpoint.answer(body), content_type=_JSON)

@@ -1,12 +1,12 @@
 """The admin listener: liveness, readiness, metrics, `/explain` and `/nodes`.
 
-It is a separate server in its own thread, so that probes need no TLS and do not occupy gunicorn's few threads.
+It is a separate server in its own thread, so that probes need no TLS and do not wait for kube-scheduler's calls.
 """
 
 import logging
 import re
 import threading
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -18,6 +18,7 @@ from werkzeug.serving import BaseWSGIServer, WSGIRequestHandler, make_server
 
 from extender.caches import CompiledPolicyCache
 from policies.values.messages import RemarkCause, cause_of
+from sources.crashes import Crash
 from sources.listening import listen
 from sources.liveness import Liveness
 from sources.loopback import REMARKS_WITHHELD, is_loopback_request
@@ -44,6 +45,7 @@ class Readiness:
     that do not affect readiness, such as failing queries or an invalid policy file. `plan` returns the version of the
     plan in force, and `resources` how many nodes have a fresh value of each resource. `awaits_signals` returns whether
     the first signals or their check are still to come, while none has failed. On `standby`, signals are not reported.
+    `hanging` returns the faults that need a restart at once.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -54,6 +56,7 @@ class Readiness:
     resources: Callable[[], Mapping[str, Mapping[str, int]]] = dict
     awaits_signals: Callable[[], bool] = lambda: False
     standby: Callable[[], bool] = lambda: False
+    hanging: Callable[[], Sequence[Crash]] = tuple
 
     def lacking(self) -> tuple[str, ...]:
         """Return the names of the unmet conditions."""
@@ -105,7 +108,7 @@ def create_admin_app(
     @app.get("/healthz")
     def healthz() -> Response:
         """Report liveness, regardless of readiness."""
-        answer = liveness.check()
+        answer = liveness.check(hanging=readiness.hanging())
         trusted = not (private_diagnostics and _is_remote())
         return _json(answer.as_json(with_messages=trusted), status=answer.status)
 

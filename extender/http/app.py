@@ -14,9 +14,11 @@ from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
 
 from extender.handler import ExtenderHandler, PreferredScores
 from extender.http import codec
+from extender.http.open_calls import OpenCalls
 from extender.http.packed_names import IndexedNames
 from extender.metrics import RequestFault, RequestMetrics
 from policies.values.pods import Pod
+from sources.json_density import is_too_dense, most_values
 from sources.kube.decode.pods import decode_lean_pod_with_constraints
 from sources.runtime import Clock, SystemClock
 
@@ -172,6 +174,7 @@ def create_app(
     *,
     clock: Clock | None = None,
     on_call: Callable[[], None] = lambda: None,
+    calls: OpenCalls | None = None,
 ) -> Flask:
     """Return the application with its three webhooks."""
     app = Flask("bayplan-extender", static_folder=None)
@@ -179,15 +182,22 @@ def create_app(
         LARGEST_BODY + 1
     )  # a chunked body is truncated at this size, not rejected; see below
     clock = clock or SystemClock()
+    calls = calls or OpenCalls(clock)
 
     def serve(verb: str, body: bytes) -> bytes:
         began = clock.monotonic()
-        on_call()
-        reply = answer(VERBS[verb], VerbCall(body, handler, metrics), now=began)
+
+        def reply_now() -> bytes:
+            on_call()
+            return answer(VERBS[verb], VerbCall(body, handler, metrics), now=began)
+
+        reply = calls.run(reply_now)
         metrics.seconds.labels(verb).observe(clock.monotonic() - began)
         return reply
 
     def view(verb: str) -> Response:
+        if (request.content_length or 0) > LARGEST_BODY:
+            raise RequestEntityTooLarge
         body = request.get_data(cache=False)
         if len(body) > LARGEST_BODY:
             raise RequestEntityTooLarge
@@ -214,6 +224,9 @@ def create_app(
 
 def answer(verb: Verb, call: VerbCall, *, now: float) -> bytes:
     """Answer one call, turning any failure into the verb's fallback reply. `now` is monotonic."""
+    if is_too_dense(call.body, size_limit=LARGEST_BODY):
+        call.metrics.fault(verb.name, RequestFault.TOO_LARGE)
+        return verb.refuse(f"expected at most {most_values(LARGEST_BODY)} JSON values in the body, got more")
     try:
         return verb.answer(call)
     except codec.RequestError as problem:

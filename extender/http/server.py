@@ -18,6 +18,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from email.utils import formatdate
 from functools import lru_cache, partial
+from operator import itemgetter
 from pathlib import Path
 from types import FrameType
 from typing import Any, Final, Protocol, cast, runtime_checkable
@@ -37,6 +38,8 @@ _LOG = logging.getLogger("extender.serving")
 KEEP_ALIVE: Final = 120
 # Longer than kube-scheduler's timeout (5 s unless httpTimeout is set): a slower client is gone or is not a scheduler.
 _SLOWEST_CLIENT: Final = 6.0
+# Seconds after which gunicorn replaces a worker that accepts no connections, which the probes would not notice.
+_STUCK_WORKER: Final = 20
 _DRAIN: Final = 3.0
 # Seconds from SIGTERM, including draining. Background tasks stop afterwards, and the whole shutdown fits in 20 s.
 _FINISH: Final = 16
@@ -103,7 +106,7 @@ class ListenerConfig:
     certificate: Path | None = None
     key: Path | None = None
     client_ca: Path | None = None
-    threads: int = 4
+    threads: int = 32  # started on demand; each may hold the body of a slow client
 
     def __post_init__(self) -> None:
         if self.certificate is None and not is_loopback_host(self.host):
@@ -161,7 +164,7 @@ class _Log(Logger):
 class _Worker(ThreadWorker):
     """A gunicorn worker that drains before it exits and disconnects slow clients.
 
-    A few slow clients could otherwise block all of its threads.
+    A slow client holds a thread. If threads or connections run out, the client that has waited longest loses its own.
     """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:  # noqa: ANN401  # gunicorn's worker arguments
@@ -175,6 +178,7 @@ class _Worker(ThreadWorker):
         By default, gunicorn would block a thread for five seconds while it waits.
         """
         if conn.initialized or conn.wait_for_data(0):
+            self._busy[conn] = time.monotonic()
             super().enqueue_req(conn)
             return
         conn.sock.setblocking(False)
@@ -185,12 +189,15 @@ class _Worker(ThreadWorker):
     def handle(self, conn: TConn) -> bool:
         """Answer a request, and further requests that arrive soon after it on the same connection.
 
-        The start time of each request is recorded, so that slow clients can be disconnected.
+        Raises:
+            ConnectionAbortedError: the connection is closed, so gunicorn only has to forget it.
         """
-        self._busy[conn] = time.monotonic()
         try:
-            keep = super().handle(conn)
-            return self._linger(conn) if keep is True else keep
+            if super().handle(conn) and self._linger(conn):
+                return True
+            # This waits up to 2 s for the client. gunicorn would do it in the main thread, which all clients need.
+            conn.close(graceful=True)
+            raise ConnectionAbortedError
         finally:
             self._busy.pop(conn, None)
 
@@ -216,6 +223,7 @@ class _Worker(ThreadWorker):
         unreader = cast("Any", conn.parser).unreader
         readable = select.poll()
         readable.register(conn.sock, select.POLLIN)
+        self._busy.pop(conn, None)  # between calls, a client is not slow
         while (buffered := unreader.buf.getvalue()) or (self.alive and readable.poll(_LINGER_MS)):
             self._busy[conn] = time.monotonic()
             data = unreader.read() if buffered else conn.sock.recv(_READ_SIZE)
@@ -230,23 +238,30 @@ class _Worker(ThreadWorker):
                 unreader.unread(data)
                 if not super().handle(conn):
                     return False
+            self._busy.pop(conn, None)
         return True
 
     def murder_pending(self) -> None:
-        """Close connections that hold a thread for too long; the main thread calls this every second."""
+        """Disconnect slow clients; the main thread calls this after each event, and at least every second."""
         if not self.alive:
             for conn in self.pending_conns:
                 conn.timeout = 0.0  # do not wait for idle connections at shutdown
+        elif self.pending_conns and self.nr_conns >= self.worker_connections:
+            self.pending_conns[0].timeout = 0.0
         super().murder_pending()
         late = time.monotonic() - _SLOWEST_CLIENT
-        for conn in [conn for conn, since in tuple(self._busy.items()) if since < late]:
-            _LOG.warning(
-                "closing the connection to %s: no complete request within %.0f s", conn.client, _SLOWEST_CLIENT
-            )
+        newest_first = sorted(self._busy.copy().items(), key=itemgetter(1), reverse=True)
+        for newer, (conn, since) in enumerate(newest_first):
+            if since < late or newer >= self.cfg.threads // 2:  # the other half may be lingering
+                self._hang_up(conn, waited=time.monotonic() - since)
+
+    def _hang_up(self, conn: TConn, *, waited: float) -> None:
+        # Bypass the TLS shutdown, which would wait for the peer; the thread then reads EOF and returns.
+        # This fails while the socket is being wrapped for TLS, and is then tried again.
+        with contextlib.suppress(OSError):
+            socket.socket.shutdown(conn.sock, socket.SHUT_RDWR)
             self._busy.pop(conn, None)
-            # Bypass the TLS shutdown, which would wait for the peer; the thread then reads EOF and returns.
-            with contextlib.suppress(OSError):
-                socket.socket.shutdown(conn.sock, socket.SHUT_RDWR)
+            _LOG.warning("closed the connection to %s: its request was not finished after %.1f s", conn.client, waited)
 
     def handle_exit(self, sig: int, frame: FrameType | None) -> None:
         """On SIGTERM, report not ready at once and start shutting down a little later."""
@@ -343,7 +358,7 @@ def _settings(listening: ListenerConfig) -> dict[str, Any]:
         "threads": listening.threads,
         "keepalive": KEEP_ALIVE,
         "graceful_timeout": _FINISH,
-        "timeout": 60,
+        "timeout": _STUCK_WORKER,
         "logger_class": _Log,
         "worker_tmp_dir": str(_MEMORY) if _MEMORY.is_dir() else None,
         "control_socket_disable": True,

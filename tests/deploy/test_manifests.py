@@ -9,6 +9,7 @@ import pytest
 
 from bayplan.cli import main
 from bayplan.options import DEFAULT_NAMESPACE, DEFAULT_POLICY
+from extender.http.open_calls import HANGS_AFTER
 from sources.liveness import _TERMINATION_MESSAGE
 from tests.manifests import (
     DEPLOY,
@@ -178,6 +179,18 @@ def test_webhooks_and_page_agree_with_their_commands(folder: str) -> None:
 
     test_arguments_are_those_of_the_command(container)
     test_ports_and_probes_are_those_listened_on(container)
+
+
+@pytest.mark.parametrize("layout", [*LAYOUTS, "descheduler+drains", "webhook"])
+def test_a_hang_that_keeps_callers_waiting_ends_within_30_seconds(layout: str) -> None:
+    called = [one.raw for one in containers(layout) if one.raw["args"][0] in {"extender", "webhook"}]
+    after_sigterm = 2  # the kubelet grants this even if preStop has used up the grace period
+
+    assert called
+    for probe in (container["livenessProbe"] for container in called):
+        failing = probe["failureThreshold"] * max(probe["periodSeconds"], probe["timeoutSeconds"])
+        noticed = max(HANGS_AFTER, probe["timeoutSeconds"]) + failing
+        assert noticed + probe["terminationGracePeriodSeconds"] + after_sigterm < 30
 
 
 def test_webhook_fails_open_and_its_broken_replicas_may_be_evicted() -> None:

@@ -1,8 +1,13 @@
 """A running extender, with a fault planted in a task or a metric."""
 
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 
 from extender.gauges import Gauges
+from extender.handler import ExtenderHandler
+from extender.http.open_calls import AT_ONCE, HANGS_AFTER
 from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from simulator.clock import ManualClock
@@ -91,6 +96,33 @@ def test_liveness_fails_while_polls_keep_crashing_and_scheduling_goes_on(start):
     service.health.clock.advance(120)
 
     assert probe(port) == (200, {"ok": True})
+
+
+@pytest.mark.slow
+def test_liveness_fails_while_calls_hang_and_only_a_few_are_decoded_at_once(start, monkeypatch):
+    entered, released, decide = [], threading.Event(), ExtenderHandler.filter
+
+    def hang(*arguments):
+        entered.append(arguments)
+        released.wait(30)
+        return decide(*arguments)
+
+    service = start(BreakableSignals())
+    monkeypatch.setattr(ExtenderHandler, "filter", hang)
+    call = {"Pod": raw_pod("web-0", node=None), "NodeNames": ["n1"]}
+    with ThreadPoolExecutor(2 * AT_ONCE) as pool:
+        replies = [pool.submit(service.app.test_client().post, "/v1/filter", json=call) for _ in range(2 * AT_ONCE)]
+        eventually(lambda: len(entered) >= AT_ONCE)
+        at_first = probe(service.admin.port)
+        service.health.clock.advance(HANGS_AFTER + 1)
+        status, body = probe(service.admin.port)
+        at_once = len(entered)
+        released.set()
+
+    assert (at_first, at_once) == ((200, {"ok": True}), AT_ONCE)
+    assert (status, body["failingTasks"][0]["error"]) == (503, "no answer to kube-scheduler within 5 s")
+    assert [reply.result().get_json()["NodeNames"] for reply in replies] == [["n1"]] * 2 * AT_ONCE
+    assert probe(service.admin.port) == (200, {"ok": True})
 
 
 @pytest.mark.slow

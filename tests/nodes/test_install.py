@@ -237,7 +237,7 @@ class TestControlPlaneHost(EveryInstallation):
         for process in site.processes("extender"):
             os.kill(int(process.name), signal.SIGSTOP)
 
-        wait(lambda: not site.extenders(), "the readiness probe to fail")
+        wait(lambda: not site.extenders(), "a probe to fail")
         assert site.place() == HOST
         (pod,) = wait(site.extenders, "the restart")
         assert pod["status"]["containerStatuses"][0]["restartCount"] == 1

@@ -42,6 +42,15 @@ def test_a_probe_during_the_shutdown_keeps_the_termination_message(tmp_path):
     assert read_failing_tasks((tmp_path / "message").read_text()) == [Crash(task="poll", error="KeyError")]
 
 
+def test_a_hang_fails_the_probe_even_right_after_a_restart(tmp_path):
+    hang = Crash(task="calls", error="no answer")
+    start_container(tmp_path)[1].check(hanging=[hang])
+    _, liveness = start_container(tmp_path)
+
+    assert liveness.check(hanging=[hang]).status == 503
+    assert read_failing_tasks((tmp_path / "message").read_text()) == [hang]
+
+
 def test_a_fault_that_survives_a_restart_is_named_but_restarts_only_every_15_minutes(tmp_path):
     health, liveness = start_container(tmp_path)
     crash_repeatedly(health, "plans")

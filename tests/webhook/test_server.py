@@ -139,6 +139,7 @@ MALFORMED = [
     review(operation="DELETE"),
     review(kind={"kind": "Pod"}),
     review(object="text"),
+    review(dense=[{}] * 2**16),
 ]
 
 
@@ -169,6 +170,13 @@ def test_what_is_no_review_is_turned_away(served, path, size, headers, status):
         connection.request("POST", path, b" " * size, headers)
         with connection.getresponse() as response:
             assert response.status == status
+
+
+def test_body_that_announces_more_than_the_limit_is_not_waited_for(served):
+    with served.connect() as connection:
+        connection.request("POST", PATH, b"{", JSON | {"Content-Length": str(2**20 + 1)})
+        with connection.getresponse() as response:
+            assert response.status == 413
 
 
 @pytest.mark.parametrize(

@@ -18,6 +18,7 @@ from extender.http import server
 from extender.http.server import ExtenderServer, ListenerConfig
 
 LONGEST = 300_000
+PATIENT_CONNECTIONS = 50
 FOREVER = 600  # seconds that outlast any test
 
 
@@ -68,7 +69,9 @@ class Traced:
 
 
 def _be_patient() -> None:
-    """Give up on no client, so that whatever waits for one waits for ever."""
+    """Give up on no client, so that whatever waits for one waits for ever. Run out of connections sooner."""
+    settings = server._settings
+    server._settings = lambda listening: settings(listening) | {"worker_connections": PATIENT_CONNECTIONS}
     server._SLOWEST_CLIENT = FOREVER
     server._FINISH = FOREVER
     gthread.DEFAULT_WORKER_DATA_TIMEOUT = FOREVER

@@ -2,6 +2,7 @@
 
 import io
 import json
+import tracemalloc
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
@@ -189,6 +190,44 @@ def test_a_body_over_8_mib_is_refused(verb: str) -> None:
     assert response.status_code == 413
     assert has_shape(verb, response.data)
     assert count(meters, "faults", verb=verb, kind="too-large") == 1
+
+
+@pytest.mark.parametrize("length", [LARGEST_BODY + 1, 10**12])
+def test_a_body_that_announces_more_than_the_limit_is_not_read(length: int) -> None:
+    body = io.BytesIO(b"{}")
+
+    response = make_client().post("/v1/filter", input_stream=body, environ_overrides={"CONTENT_LENGTH": str(length)})
+
+    assert (response.status_code, body.tell()) == (413, 0)
+
+
+@pytest.mark.parametrize("verb", VERBS)
+@pytest.mark.parametrize("value", [b"{}", b"0", b"[[[[[[[[]]]]]]]]"])
+def test_a_dense_body_is_refused_without_being_decoded(verb: str, value: bytes) -> None:
+    meters = RequestMetrics()
+    client = make_client(meters=meters)
+    values = b",".join([value] * (LARGEST_BODY // 4 // (len(value) + 1)))
+    body = b'{"Pod":{"metadata":{"name":"a"},"spec":{"containers":[%b]}}}' % values
+
+    tracemalloc.start()
+    try:
+        response = client.post(f"/v1/{verb}", data=body)
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+
+    assert peak < LARGEST_BODY
+    assert has_shape(verb, response.data)
+    assert count(meters, "faults", verb=verb, kind="too-large") == 1
+
+
+def test_the_victims_on_a_thousand_full_nodes_are_not_too_dense() -> None:
+    victims = {"Pods": [{"UID": f"{number:036}"} for number in range(110)], "NumPDBViolations": 0}
+    nodes = {f"n{number}": victims for number in range(1000)}
+
+    response = make_client().post("/v1/preempt", json={"Pod": POD, "NodeNameToMetaVictims": nodes})
+
+    assert response.get_json()["NodeNameToMetaVictims"]
 
 
 def test_refusals_and_preemptions_are_counted_by_reason() -> None:

@@ -129,7 +129,10 @@ def test_any_further_header_is_judged_by_gunicorn(caller, header, status):
 def test_busy_connections_leave_threads_for_others(shared_server):
     server, tls = shared_server
     with contextlib.ExitStack() as stack:
-        callers = [stack.enter_context(connect(server, tls=tls)) for _ in range(ListenerConfig().threads)]
+        callers = []
+        for _ in range(ListenerConfig().threads):
+            callers.append(stack.enter_context(connect(server, tls=tls)))
+            callers[-1].ask(call())  # a client that only shakes hands counts as stalled
 
         # Each asks twice in a row, so that it would be answered directly if every connection could keep a thread.
         eventually(lambda: not all(one.ask(call()) and one.is_answered_directly() for one in callers))

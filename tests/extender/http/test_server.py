@@ -134,27 +134,6 @@ def test_a_service_that_cannot_begin_ends_the_process_with_the_code_of_an_intern
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "said",
-    [b"", b"POST /v1/fil", b"POST /v1/filter HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n{"],
-    ids=["nothing", "half a head", "half a body"],
-)
-def test_clients_that_stall_keep_nobody_else_from_an_answer(start: Start, tmp_path: Path, said: bytes) -> None:
-    (tmp_path / "patient").touch()
-    server = start()
-    if said:  # half a request costs a thread until the server hangs up; silence must cost none
-        with _plain_client(server.port) as client:
-            _ask(client, "/impatient")
-    with contextlib.ExitStack() as open_sockets:
-        for _ in range(ListenerConfig().threads + 1):
-            stalled = open_sockets.enter_context(socket.create_connection(("127.0.0.1", server.port)))
-            stalled.sendall(said)
-        client = open_sockets.enter_context(_plain_client(server.port))
-
-        assert _ask(client, "/a") == ("/a", False)
-
-
-@pytest.mark.slow
 def test_a_connection_that_says_nothing_does_not_hold_up_the_end(start: Start, tmp_path: Path) -> None:
     (tmp_path / "patient").touch()
     server = start()

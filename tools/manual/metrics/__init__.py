@@ -46,7 +46,8 @@ _PROBES: Final = """\
 
 Each service serves `/healthz` and `/readyz` beside `/metrics`. A CronJob run serves none of them.
 
-`/healthz` answers 503 only while a background task keeps crashing, so that the kubelet restarts the container. \
+`/healthz` answers 503 only while a background task keeps crashing, or a call to the extender has hung for 5 s. \
+The kubelet then restarts the container. \
 An outage of Prometheus or the API server restarts no pod.
 
 `/readyz` answers 503 until the service has read the cluster, and its body says what is missing. \

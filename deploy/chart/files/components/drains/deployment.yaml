@@ -48,11 +48,12 @@ spec:
           httpGet: {path: /healthz, port: admin}
           periodSeconds: 2
           failureThreshold: 60
-        livenessProbe:
+        livenessProbe:  # a hang keeps callers waiting, so it must end within 30 s
           httpGet: {path: /healthz, port: admin}
-          periodSeconds: 10
+          periodSeconds: 5
           timeoutSeconds: 5
-          failureThreshold: 6
+          failureThreshold: 3
+          terminationGracePeriodSeconds: 2  # a process that hangs would use all of the pod's
         readinessProbe:
           httpGet: {path: /readyz, port: admin}
           periodSeconds: 2  # a replica that steps down is then let go at the drainer's next retry
