@@ -7,6 +7,7 @@ evicts: the filter passes every node, all scores are 0, and preemption is vetoed
 import logging
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
+from functools import cache
 from typing import TYPE_CHECKING, Final
 
 from flask import Flask, Response, request
@@ -183,16 +184,13 @@ def create_app(
     )  # a chunked body is truncated at this size, not rejected; see below
     clock = clock or SystemClock()
     calls = calls or OpenCalls(clock)
+    seconds_of = cache(metrics.seconds.labels)
 
     def serve(verb: str, body: bytes) -> bytes:
         began = clock.monotonic()
-
-        def reply_now() -> bytes:
-            on_call()
-            return answer(VERBS[verb], VerbCall(body, handler, metrics), now=began)
-
-        reply = calls.run(reply_now)
-        metrics.seconds.labels(verb).observe(clock.monotonic() - began)
+        on_call()
+        reply = calls.run(lambda: answer(VERBS[verb], VerbCall(body, handler, metrics), now=began))
+        seconds_of(verb).observe(clock.monotonic() - began)
         return reply
 
     def view(verb: str) -> Response:

@@ -177,6 +177,7 @@ def test_body_that_announces_more_than_the_limit_is_not_waited_for(served):
         connection.request("POST", PATH, b"{", JSON | {"Content-Length": str(2**20 + 1)})
         with connection.getresponse() as response:
             assert response.status == 413
+        connection.send(b" " * 2**20)  # or the server would still wait for it when the tests end
 
 
 @pytest.mark.parametrize(
