@@ -68,7 +68,8 @@ from policies.values.resources import CPU
 from policies.values.status import CauseKind, State, Status
 from sources.kube.api import ask_server_time
 from sources.kube.leases import leases_path
-from sources.kube.report.avoided_nodes import encode_avoided_nodes
+from sources.kube.report.avoided_nodes import AVOIDED_NODES, encode_avoided_nodes
+from sources.kube.report.clock_leap import CLOCK_LEAP, encode_clock_leap
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR
 
@@ -119,8 +120,8 @@ class Cycle:
         self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceLearner(deps.reporter)
         self._services = ServiceStates()
-        self._totals = TotalsCounter(deps)
-        self._expiry = ExpiryClock(deps.clock, deps.reporter.read_last_run_time)
+        self._expiry = ExpiryClock(deps.clock, deps.reporter.read_clock_readings)
+        self._totals = TotalsCounter(deps, self._expiry)
         self._signals = CycleSignals(
             deps.signals,
             rules=deps.rules,
@@ -163,7 +164,9 @@ class Cycle:
             state = self._read_state(loaded)
             with self._timed("verify"):
                 state, landed = record_landings(self._deps, state, expires_by=self._expiry.confirmed(state.cluster.now))
-                state, judged = record_benefits(self._deps, state, loaded)
+                judged: Landed = ()
+                if not self._expiry.may_be_far_off:
+                    state, judged = record_benefits(self._deps, state, loaded)
             state, choice = self._chooser.decide(state, loaded)
             self.shared.offered = (state, loaded, began) if loaded.policy.plans_on_demand else None
         return _Run(loaded=loaded, began=began, state=state, choice=choice, landed=landed, judged=judged)
@@ -373,12 +376,7 @@ class Cycle:
         )
 
         new_records = [attempt.record for attempt in attempts if attempt.record is not None]
-        count_totals = partial(
-            self._totals.count,
-            state=state,
-            written=(*new_records, *ended_surges),
-            expires_by=self._expiry.confirmed(result.at),
-        )
+        count_totals = partial(self._totals.count, state=state, written=(*new_records, *ended_surges))
         with self._timed("tell"):
             self._report(result, run, outcomes, count_totals)
         return result
@@ -405,7 +403,7 @@ class Cycle:
                 consolidating=state.policy.plan.consolidation.enabled,
                 count=count,
                 sightings=self._chooser.encode_sightings(outcomes, state.policy),
-                avoided_nodes=run.avoided_nodes,
+                annotations={AVOIDED_NODES: run.avoided_nodes, CLOCK_LEAP: encode_clock_leap(self._expiry.readings)},
                 tolerances=self._services.annotation if state.policy.learns_tolerances else "",
             )
             deps.metrics.totals.show(deps.reporter.daily, now=result.at)

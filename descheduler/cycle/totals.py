@@ -6,6 +6,7 @@ from itertools import chain
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.gains import add_gains
 from descheduler.cycle.state import CycleState
+from descheduler.ledger.expiry import ExpiryClock
 from policies.totals.adding import add_entries, counts_after, with_first_moves, without_expired
 from policies.totals.drains import count_holds
 from policies.totals.moves import count_aftermath, count_moves, count_plan
@@ -17,13 +18,12 @@ from policies.values.totals import Account
 class TotalsCounter:
     """Offers all records, holds and plans, so that it makes up for a write that failed or a leader that was killed."""
 
-    def __init__(self, deps: CycleDependencies) -> None:
+    def __init__(self, deps: CycleDependencies, expiry: ExpiryClock) -> None:
         self._deps = deps
+        self._expiry = expiry
         self._counted: tuple[object, ...] = ()
 
-    def count(
-        self, account: Account, *, state: CycleState, written: Iterable[EvictionRecord], expires_by: float
-    ) -> Account:
+    def count(self, account: Account, *, state: CycleState, written: Iterable[EvictionRecord]) -> Account:
         """Return the account after a cycle, which has `written` records since it read the ledger."""
         records = state.ledger.records.updated(written)
         # Older moves have been counted for good. Observed ones are counted in groups, which must stay whole.
@@ -34,6 +34,7 @@ class TotalsCounter:
         entries = [*count_aftermath(records, state.cluster, state.policy)]
         if (offered, holds, plans, account.marks) != self._counted:
             entries += chain(count_moves(offered), count_holds(holds.values(), state.policy), *map(count_plan, plans))
-        account = without_expired(add_entries(account, entries, now=state.cluster.now), now=expires_by)
+        account = add_entries(account, entries, now=state.cluster.now)
+        account = without_expired(account, now=self._expiry.readings.believed)
         self._counted = offered, holds, plans, account.marks
-        return add_gains(account, state, records)
+        return account if self._expiry.may_be_far_off else add_gains(account, state, records)

@@ -10,7 +10,7 @@ from typing import Final
 from descheduler.drains.events import HoldEvents
 from descheduler.drains.finishing import MoveFinisher
 from descheduler.drains.starting import SurgeStarter
-from descheduler.ledger.expiry import ExpiryClock
+from descheduler.ledger.expiry import NO_TIME_BELIEVED, ExpiryClock
 from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.surge import patches
@@ -88,7 +88,7 @@ class DrainController:
         self._index: WorkloadIndex | None = None
         self._nudged = threading.Event()
         self._looks_at = self._tidies_at = self._reads_ledger_at = 0.0
-        self._expiry = ExpiryClock(deps.clock)
+        self._expiry = ExpiryClock(deps.clock, lambda: NO_TIME_BELIEVED)
         self._undoes_at: dict[str, float] = {}
         self._written: dict[str, tuple[set[str], EvictionHold]] = {}  # with the versions that it has replaced
 

@@ -16,6 +16,7 @@ from typing import Any, Final
 
 import numpy as np
 
+from descheduler.ledger.expiry import NO_TIME_BELIEVED
 from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision
 from descheduler.reporting.totals import Count, with_totals
 from policies.buoyancy.saturation import Saturation, above, amount
@@ -36,6 +37,7 @@ from sources.kube.api import KubeApi
 from sources.kube.custom_resources import encode_plan_status
 from sources.kube.decode.fields import rfc3339, unix_seconds, unix_seconds_or_none
 from sources.kube.report.avoided_nodes import AVOIDED_NODES
+from sources.kube.report.clock_leap import ClockReadings, decode_clock_readings
 from sources.kube.report.consolidation import encode_closed, encode_consolidation
 from sources.kube.report.misplaced_since import MISPLACED_SINCE, decode_sightings
 from sources.kube.report.prometheus_usage import RUN_USAGE, decode_run_usage, encode_run_usage
@@ -101,12 +103,12 @@ class Reporter:
                 return unix_seconds_or_none(run.get("at"))
         return None
 
-    def read_last_run_time(self) -> float | None:
-        """Return the time of the last run, of any process; None if there was none, and 0 if that cannot be read."""
+    def read_clock_readings(self) -> ClockReadings | None:
+        """Return what the last run, of any process, made of the clock; None if there was no run."""
         try:
-            return unix_seconds_or_none(((self._read().get("status") or {}).get("lastRun") or {}).get("at"))
+            return decode_clock_readings(self._read())
         except api.ApiError:
-            return 0.0
+            return NO_TIME_BELIEVED
 
     def is_current_for(self, policy_hash: str) -> bool:
         """Return whether the last run had this policy, and the next is not overdue; False if that cannot be read."""
@@ -130,14 +132,14 @@ class Reporter:
         consolidating: bool = True,
         sightings: str = "",
         tolerances: str | None = None,
-        avoided_nodes: str = "",
+        annotations: Mapping[str, str] | None = None,
         count: Count | None = None,
     ) -> bool:
         """Replace the last run and update the totals. Return False if the write failed, which is not fatal.
 
         Unless `consolidating` is set, what an earlier policy found about consolidation is removed. `sightings` comes
         from `encode_sightings`, and `tolerances` from `encode_tolerances`; None keeps the stored ones.
-        `avoided_nodes` comes from `encode_avoided_nodes`. `count` updates the daily totals.
+        Other `annotations` are set, or removed if they are empty. `count` updates the daily totals.
         """
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
@@ -146,7 +148,7 @@ class Reporter:
             kept = {name: value for name, value in status.items() if consolidating or name != _CONSOLIDATION}
             return kept | run | state
 
-        notes = {MISPLACED_SINCE: sightings, AVOIDED_NODES: avoided_nodes}
+        notes = {MISPLACED_SINCE: sightings, **(annotations or {})}
         notes |= {} if tolerances is None else {TOLERANCES: tolerances}
         return self._change(change, notes, counted=partial(with_totals, count=count, now=result.at) if count else dict)
 

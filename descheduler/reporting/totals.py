@@ -21,7 +21,7 @@ from typing import Any, Final
 
 from policies.totals.adding import open_account, with_fewer_marks, with_fewer_names
 from policies.values.gains import Followed
-from policies.values.totals import Account
+from policies.values.totals import DAY, Account
 from sources.kube.report.totals import DAILY_TOTALS, decode_account, encode_account
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
@@ -40,8 +40,9 @@ def with_totals(report: dict[str, Any], *, count: Count, now: float) -> dict[str
     stored = decode_account(text := annotations.get(DAILY_TOTALS, ""))
     if stored is None and text:
         _LOG.warning("the annotation %s is damaged, so the totals begin anew", DAILY_TOTALS)
+    is_ahead = stored is not None and not stored.totals.rows and stored.totals.since > now + DAY  # of a wrong date
     try:
-        if (account := count(stored or open_account(now))) != stored:
+        if (account := count(open_account(now) if stored is None or is_ahead else stored)) != stored:
             text = _encode_bounded(account)
     except Exception:  # noqa: BLE001  # a failed cycle would undo its moves
         _LOG.exception("failed to update the daily totals")

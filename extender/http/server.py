@@ -252,16 +252,15 @@ class _Worker(ThreadWorker):
         late = time.monotonic() - _SLOWEST_CLIENT
         newest_first = sorted(self._busy.copy().items(), key=itemgetter(1), reverse=True)
         for newer, (conn, since) in enumerate(newest_first):
-            if since < late or newer >= self.cfg.threads // 2:  # the other half may be lingering
-                self._hang_up(conn, waited=time.monotonic() - since)
-
-    def _hang_up(self, conn: TConn, *, waited: float) -> None:
-        # Bypass the TLS shutdown, which would wait for the peer; the thread then reads EOF and returns.
-        # This fails while the socket is being wrapped for TLS, and is then tried again.
-        with contextlib.suppress(OSError):
-            socket.socket.shutdown(conn.sock, socket.SHUT_RDWR)
-            self._busy.pop(conn, None)
-            _LOG.warning("closed the connection to %s: its request was not finished after %.1f s", conn.client, waited)
+            # Both bypass the TLS shutdown, which would wait for the peer; the thread then reads EOF and returns.
+            # They fail while the socket is being wrapped for TLS, and are then tried again.
+            with contextlib.suppress(OSError):
+                if since < late:
+                    socket.socket.shutdown(conn.sock, socket.SHUT_RDWR)
+                    self._busy.pop(conn, None)
+                    _LOG.warning("closed the connection to %s: no request within %.0f s", conn.client, _SLOWEST_CLIENT)
+                elif newer >= self.cfg.threads // 2:  # the other half may be lingering
+                    socket.socket.shutdown(conn.sock, socket.SHUT_RD)  # a request that is whole still gets its reply
 
     def handle_exit(self, sig: int, frame: FrameType | None) -> None:
         """On SIGTERM, report not ready at once and start shutting down a little later."""

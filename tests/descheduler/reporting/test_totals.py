@@ -15,6 +15,7 @@ from policies.values.gains import Followed, FollowedMove, Miss
 from policies.values.totals import DAY, Entry, Figure
 from simulator.kube.faults import After, Before, LostAnswer, LostRequest
 from simulator.kube.objects import merged
+from sources.kube.report.clock_leap import CLOCK_LEAP
 from sources.kube.report.totals import DAILY_TOTALS, decode_account, decode_daily_totals
 from tests.descheduler.cycles import hot
 from tests.descheduler.site import OWN
@@ -29,6 +30,10 @@ class Killed(BaseException):
 
 def stored(site):
     return decode_daily_totals(site.server.find("deschedulerreports", "descheduler", OWN))
+
+
+def annotations(site):
+    return site.server.find("deschedulerreports", "descheduler", OWN)["metadata"]["annotations"]
 
 
 def run_anew(site, *names, every=120):
@@ -182,26 +187,27 @@ def test_moves_for_many_long_names_crowd_out_neither_the_report_nor_the_namespac
 
 @pytest.mark.parametrize("wrong_by", [400 * DAY, 3 * DAY, -400 * DAY])
 @pytest.mark.parametrize("restarts", [False, True], ids=["one process", "a CronJob"])
-def test_a_minute_with_a_wrong_date_erases_nothing(wrong_by, restarts):
+def test_a_few_minutes_with_a_wrong_date_erase_nothing(wrong_by, restarts):
     site = hot()
     process = site.process()
     process.run()
     process.run(after=300)
     before = stored(site), site.records().keys()
 
-    def run_for_a_minute():
+    def run_three_times():
         if restarts:
             process.elector.release()
-            run_anew(site, "b", every=60)
+            run_anew(site, *"bcd", every=60)
         for _ in range(0 if restarts else 3):
             process.run(after=20)
 
     site.clock.jump(wrong_by)
-    run_for_a_minute()
+    run_three_times()
     site.clock.jump(-wrong_by)
-    run_for_a_minute()
+    run_three_times()
 
     assert stored(site).since == before[0].since
+    assert CLOCK_LEAP not in annotations(site) or wrong_by < 0
     assert totals_in(site.server)["moves"] == 1
     assert site.records().keys() == before[1] != set()
 
@@ -213,7 +219,30 @@ def test_a_date_that_stays_lets_old_days_and_records_expire():
     process.run(after=300)
 
     site.clock.jump(400 * DAY)
-    for _ in range(3):
+    for _ in range(4):
         process.run(after=400)
 
     assert (site.records(), stored(site).rows) == ({}, {})
+
+
+def test_a_wrong_date_ends_the_following_of_no_move():
+    site = hot()
+    process = site.process()
+    process.run()
+    process.run(after=300)
+    followed = decode_account(annotations(site)[DAILY_TOTALS]).followed
+
+    site.clock.jump(400 * DAY)
+    process.run(after=20)
+
+    assert followed.moves
+    assert decode_account(annotations(site)[DAILY_TOTALS]).followed == followed
+
+
+def test_totals_that_began_at_a_wrong_date_begin_again():
+    report = with_totals({"metadata": {}}, count=lambda account: account, now=400 * DAY)
+    moved = Entry(key="a", at=2 * DAY, amounts={Figure.MOVES: 1})
+
+    report = with_totals(report, count=lambda account: add_entries(account, [moved], now=2 * DAY), now=2 * DAY)
+
+    assert decode_daily_totals(report).in_all(observed=False) == {"moves": 1}

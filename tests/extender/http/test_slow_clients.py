@@ -10,6 +10,7 @@ import pytest
 from extender.http.server import ListenerConfig
 from tests.extender.http.server_process import CA, CERTIFICATE, KEY, Process
 from tests.extender.http.small_server import PATIENT_CONNECTIONS
+from tests.sources.waiting import eventually
 
 HEAD = b"POST /v1/filter HTTP/1.1\r\nHost: a\r\n"
 STALLS = {
@@ -54,3 +55,23 @@ def test_more_stalled_clients_than_threads_and_connections_keep_nobody_from_an_a
 
         assert ask(stack.enter_context(connect(server.port, tls=bool(files)))) == b"/a"
         assert ask(kept) == b"/a"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("files", [(), (CERTIFICATE, KEY)], ids=["plain", "TLS"])
+def test_a_call_that_is_being_answered_outlasts_newer_stalled_clients(tmp_path, files):
+    (tmp_path / "patient").touch()
+    with ExitStack() as stack:
+        server = Process(tmp_path, *files)
+        stack.callback(server.kill)
+        caller = stack.enter_context(connect(server.port, tls=bool(files)))
+        caller.request("POST", "/slow", body=b"{}")
+        eventually(lambda: server.left("asked"))
+
+        stalled = [stack.enter_context(socket.create_connection(("127.0.0.1", server.port), 10)) for _ in range(20)]
+        for client in stalled:
+            client.sendall(b"\x16\x03\x01" if files else HEAD)
+        assert ask(stack.enter_context(connect(server.port, tls=bool(files)))) == b"/a"
+        (tmp_path / "answer").touch()
+
+        assert caller.getresponse().read() == b"/slow"
