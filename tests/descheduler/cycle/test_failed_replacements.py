@@ -105,7 +105,7 @@ def test_record_of_a_failed_replacement_goes_with_its_workload():
 
     site.server.remove("deployments", "web")
     run(site, DAY)
-    run(site, 600)  # a second run confirms the date
+    run(site, 900)  # a second run confirms the date
 
     assert site.records() == {}
 
