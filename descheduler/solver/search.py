@@ -11,12 +11,13 @@ from typing import Final, Protocol
 
 from ortools.sat.python import cp_model
 
-from descheduler.solver.arrays import Ints, PlanScore, assign_within_classes, ordering, score
+from descheduler.solver.arrays import Ints, PlanScore, assign_within_classes, hopeless, ordering, score
 from descheduler.solver.clock import MIN_SOLVE_SECONDS, SolveClock
 from descheduler.solver.cpsat.variables import ModelBuilder, PreparedProblem, Sum, Values
 from descheduler.solver.solution import Options, ProgressPoint, Stop
 
 _POLL: Final = 0.01  # seconds between checks for cancellation
+_FEW_PODS: Final = 3  # plans for more waiting pods still improve late in a search
 
 Limits = Sequence[tuple[Sum, int]]
 
@@ -161,6 +162,7 @@ class IncumbentSearch:
         self.options = options
         self.clock = clock
         self._engine = engine
+        self.hopeless = hopeless(prepared.tables)
         self.key = ordering(options)
         self.where: Ints = prepared.tables.origin.copy()
         self.baseline = self.score = score(prepared.tables, self.where)
@@ -177,7 +179,13 @@ class IncumbentSearch:
         self.where = settled
         self.score = found
         self.path.append(ProgressPoint(at=self.clock.wall(), placed=self._placed(found), disruptions=found.disruptions))
+        self.clock.settle(found.disruptions if self._would_do(found) else None)
         return True
+
+    def _would_do(self, found: PlanScore) -> bool:
+        """Return whether only a few pods wait, and a plan places them all without evicting any."""
+        lost = int(self.hopeless.sum())
+        return sum(self.baseline.unplaced) - lost <= _FEW_PODS and sum(found.unplaced) == lost
 
     def attempt(
         self,

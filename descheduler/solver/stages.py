@@ -19,7 +19,7 @@ from typing import Final
 import numpy as np
 
 from descheduler.solver import solution
-from descheduler.solver.arrays import Ints, classify, hopeless, least_unplaced, least_without_eviction, tabulate
+from descheduler.solver.arrays import Ints, classify, least_unplaced, least_without_eviction, tabulate
 from descheduler.solver.clock import SolveClock
 from descheduler.solver.columns.generation import GapCloser
 from descheduler.solver.constraints.affinity_order import has_affinity_cycle
@@ -73,7 +73,7 @@ class SolveState:
         self.prepared = PreparedProblem(problem, self.tables, classify(problem, self.tables))
         self.search = IncumbentSearch(self.prepared, options, self.clock, engine)
         self.search.failures = failures
-        self.hopeless = hopeless(self.tables)
+        self.hopeless = self.search.hopeless
         self.rules = HeuristicContext(
             classes=self.prepared.classes,
             options=options,
@@ -187,7 +187,7 @@ class _Stages:
         self._clock = run.clock
 
     def go(self) -> None:
-        """Run the stages until the plan is proven optimal or time runs out."""
+        """Run the stages until the plan is proven optimal or time runs out, which is early for a few waiting pods."""
         run = self._run
         if run.options.start is not None:
             self._resume(run.options.start)

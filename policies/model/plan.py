@@ -316,7 +316,7 @@ class Plan(Section):
     time_limit: Seconds = Field(
         default=10.0,  # enough to solve most small clusters optimally, and large ones well
         gt=0,
-        description="How long the solver may work on one plan.",
+        description="How long the solver may work on one plan. For up to three Pending pods, it usually stops sooner.",
     )
     solver: Literal["bayplan", "released", "repaired", "command"] = Field(
         default="bayplan",
