@@ -327,7 +327,7 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     since = context.now - max((limit.window for limit in context.policy.eviction.limits), default=0.0)
     made = [*filter(context.uses_limits, context.view.records.after(since, among=may_count))]
     for limit in context.policy.eviction.limits:
-        counted = (record for record in made if context.policy.counts_against(record.rule, limit))
+        counted = (record for record in made if context.policy.counts_against(record, limit))
         usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"
         pairs = [(len(usage.get(key, ())), sized_for_key(limit, key, context.view).max) for key in usage or (None,)]

@@ -184,9 +184,10 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     for section, limits, enforced in sections:
         made = [record for record in records if record.uses_limits or (not enforced and _observed_in_scope(record))]
         counted = [record for record in made if policy.own_limits_of(record.rule) in {None, section}]
+        counted = [record for record in counted if not policy.is_paced_fix(record)]
         for limit in limits:
             if section == "eviction":
-                counted = [record for record in made if policy.counts_against(record.rule, limit)]
+                counted = [record for record in made if policy.counts_against(record, limit)]
             sized = limit.for_size(pods) if pods and limit.scope == "cluster" else limit
             yield {"section": section} | _budget(sized, counted, now)
 

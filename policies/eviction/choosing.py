@@ -15,6 +15,7 @@ from typing import NamedTuple
 from policies.eviction.bystanders import ReliefCheck
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
+from policies.eviction.rails.limits import LIMITS, check_limits
 from policies.eviction.rails.order import waived_for
 from policies.eviction.rails.work import describe_work_at_risk, is_repair
 from policies.eviction.spreading import noting_lost_spread
@@ -164,10 +165,21 @@ def _check_candidate(
     answer = judge(candidate, forecast)
     if isinstance(answer, Refusal):
         answer = with_whole_advice(answer, candidate, forecast.context)
-    if isinstance(answer, Refusal) and answer.scope is not Scope.POD:
+    if (
+        isinstance(answer, Refusal)
+        and answer.scope is not Scope.POD
+        and _binds_surges(answer, candidate, forecast.context)
+    ):
         refused_group = next(group for group in groups if group.scope is answer.scope)
         group_refusals[refused_group] = answer
     return answer
+
+
+def _binds_surges(refusal: Refusal, candidate: Candidate, context: EvictionContext) -> bool:
+    """Return False for a limit that stops only fixes that evict first. Other pods of the group may still surge."""
+    if refusal.rail != LIMITS or not context.policy.is_paced_fix(surged := replace(candidate, surge=True)):
+        return True
+    return check_limits(surged, context) == refusal
 
 
 def _groups_of(candidate: Candidate, context: EvictionContext) -> tuple[_Group, ...]:

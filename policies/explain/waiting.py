@@ -454,7 +454,7 @@ def _limits_free_at(situation: Situation) -> dict[object, float]:
         if limit.scope not in {"node", "cluster"} or limit.or_share is not None:
             continue
         counted = (record for record in situation.records if record.uses_limits)
-        counted = (record for record in counted if policy.counts_against(record.rule, limit))
+        counted = (record for record in counted if policy.counts_against(record, limit))
         for key, used_at in limit_usage(limit, counted, now=situation.now).items():
             times[key] = max(times.get(key, 0.0), frees_at(limit, used_at) or 0.0)
     return times

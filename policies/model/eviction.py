@@ -109,6 +109,10 @@ DEFAULT_LIMITS: Final = (
     Limit(scope="cluster", max=10, window=600.0),
 )
 _DEFAULT_OF: Final = {limit.scope: limit for limit in DEFAULT_LIMITS}
+# The limits of `recommended-v2`. They let a move for load show its effect, and a fix has no effect to wait for.
+PRESET_LIMITS: Final = frozenset({*DEFAULT_LIMITS[:-1], Limit(scope="cluster", max=10, window=600.0, orShare="1%")})
+# Takes their place for each rule's fixes that start the replacement first.
+FIX_LIMIT: Final = Limit(scope="cluster", max=50, window=600.0, orShare="1%")
 
 
 def tightened(limits: Sequence[Limit]) -> list[Limit]:
@@ -257,7 +261,8 @@ class Eviction(Section):
         default=DEFAULT_LIMITS,  # low, because a move takes minutes to show its effect
         description="How many pods Bayplan may evict in a given time. Plans and the rule `evenOut` have their own "
         "rate limits. If you make one here stricter than the built-in default, it also binds `evenOut` and plans for "
-        "Pending pods.",
+        "Pending pods. Fixes that start the new pod first skip the four limits of `recommended-v2`, unless you "
+        "change one.",
     )
     victims_per_node: int = Field(
         default=1,  # the next pod is chosen on fresh samples

@@ -1,7 +1,7 @@
 """The root `Policy` model with its cross-section checks, and its adaptation to the scrape interval."""
 
 import math
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from statistics import median_low
 from typing import Any, Final, Literal
@@ -13,7 +13,7 @@ from policies.model import enforcing
 from policies.model.buoyancy import Buoyancy
 from policies.model.document import path_text
 from policies.model.drains import Drains
-from policies.model.eviction import Eviction, Limit, Steering, tightened
+from policies.model.eviction import PRESET_LIMITS, Eviction, Limit, Steering, tightened
 from policies.model.fields import EVERYWHERE, Location, NamespaceOrAll, Remark, Section, duration_text, seconds
 from policies.model.objectives import Objectives
 from policies.model.plan import Plan
@@ -26,7 +26,7 @@ from policies.model.scope import Scheduler, Scope, Selector
 from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, samples_wanted, window_text
 from policies.model.slos import Slo
 from policies.values.enrolment import SECOND_SCHEDULER
-from policies.values.evictions import Urgency
+from policies.values.evictions import Candidate, EvictionRecord, Urgency
 from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RULE, VIOLATIONS
 from policies.values.pods import Pod, asks_to_go_last, is_stateful
 from policies.values.resources import CPU, MEMORY
@@ -295,8 +295,22 @@ class Policy(Section):
         settings = self.rules.get(name)
         return f"rules.{name}" if settings and settings.has_own_limits else _PLANS_WITH_OWN_LIMITS.get(name)
 
-    def counts_against(self, name: str, limit: Limit) -> bool:
-        """Return whether the moves of the named rule or purpose use up this one of `eviction.limits`."""
+    def is_paced_fix(self, move: Candidate | EvictionRecord, limits: Sequence[Limit] = ()) -> bool:
+        """Return whether a move skips the preset's limits, because it fixes a hard constraint by a surge.
+
+        If one of those limits is missing, the user has written the list, and all of it binds. `limits` is that list
+        while a plan's limits stand in for it.
+        """
+        settings = self.rules.get(move.rule)
+        # The candidate of a surge that has begun only names its replacement.
+        surges = move.surge or (isinstance(move, Candidate) and move.replacement)
+        return bool(surges and settings and settings.is_fix) and PRESET_LIMITS.issubset(limits or self.eviction.limits)
+
+    def counts_against(self, move: Candidate | EvictionRecord, limit: Limit) -> bool:
+        """Return whether a move uses up this one of `eviction.limits`."""
+        if self.is_paced_fix(move):
+            return limit not in PRESET_LIMITS
+        name = move.rule
         return not self.own_limits_of(name) or (name not in _PLANS_WITH_OWN_LIMITS and bool(tightened([limit])))
 
     def conflicts(self) -> Iterator[Remark]:

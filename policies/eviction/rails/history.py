@@ -186,6 +186,7 @@ def _came_at(pod: Pod) -> float:
 
 
 COOL_DOWN: Final = "cool-down"
+_USUAL_COOL_DOWN: Final = CoolDown().initial
 
 
 def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -197,7 +198,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
 
     It starts at `eviction.coolDown.initial` and is multiplied by `factor`, up to `max`, for each consecutive move whose
     replacement came back, found no node or did no better. A helpful move resets it; a restart does not. Paced moves do
-    not wait for each other, unless one of them did not help.
+    not wait for each other, unless one of them did not help. Fixes do wait if the user has raised `initial`.
     """
     records = context.view.workload_records(context.ref(candidate))
     together = context.chosen.uids  # one plan's victims don't block each other
@@ -211,8 +212,10 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     if not pair:
         return None
     streak = unhelpful_streak(pair)
+    lengthened = context.policy.eviction.cool_down.initial > _USUAL_COOL_DOWN
     if (
         not streak
+        and not (lengthened and context.policy.is_paced_fix(candidate))
         and max_in_flight.is_paced(candidate, context)
         and (context.purpose or pair[-1].rule == candidate.rule)
     ):

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.max_in_flight import is_paced_plan
-from policies.model.eviction import Limit, tightened
+from policies.model.eviction import FIX_LIMIT, PRESET_LIMITS, Limit, tightened
 from policies.model.rules.windows import seconds_until_open
 from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope, Urgency
@@ -97,15 +97,13 @@ def evictions_in_window(
     key = limit_key_of(candidate, limit, context)
     cleans = candidate.action is Action.CLEAN_UP
     counts = context.counts_as_clean_up if cleans else context.uses_limits
-    shares = partial(_shares_limit, candidate, limit, context)
-    counted = (record for record in records if counts(record) and shares(record.rule))
+    shares = partial(_shares_limit, candidate, limit, context, rule)
+    counted = (record for record in records if counts(record) and shares(record))
     counted = (record for record in counted if rule is None or record.is_for_rule(rule))
     if not context.urgency(candidate).can_wait:
         counted = (_as_against(candidate, record, limit, context) for record in counted)
     victims = (victim.candidate for victim in context.unrecorded_victims())
-    chosen = (
-        move for move in victims if rule in {None, move.rule, context.for_rule, *move.for_rules} and shares(move.rule)
-    )
+    chosen = (move for move in victims if rule in {None, move.rule, context.for_rule, *move.for_rules} and shares(move))
     begin = context.now - limit.window
     at = [record.at for record in counted if record.at > begin]
     at += [
@@ -116,16 +114,19 @@ def evictions_in_window(
     return sorted(at)
 
 
-def _shares_limit(candidate: Candidate, limit: Limit, context: EvictionContext, rule: str) -> bool:
-    """Return whether the moves of a rule or purpose use up a limit on a candidate."""
+def _shares_limit(
+    candidate: Candidate, limit: Limit, context: EvictionContext, rule: str | None, move: Candidate | EvictionRecord
+) -> bool:
+    """Return whether a move uses up a limit on a candidate. `rule` is the rule that the limit belongs to, if any."""
     policy = context.policy
-    if (own := policy.own_limits_of(rule)) is None or own == policy.own_limits_of(candidate.rule):
-        return True
     general = policy.eviction.limits if context.section == "eviction" else context.single_limits
-    return any(
-        policy.counts_against(rule, written) and sized_limit(written, candidate, context) == limit
-        for written in general
-    )
+    if rule is None and policy.is_paced_fix(move, general):
+        shared = (written for written in general if written not in PRESET_LIMITS)
+    elif (own := policy.own_limits_of(move.rule)) is None or own == policy.own_limits_of(candidate.rule):
+        return True
+    else:
+        shared = (written for written in general if policy.counts_against(move, written))
+    return any(sized_limit(written, candidate, context) == limit for written in shared)
 
 
 def _as_against(urgent: Candidate, record: EvictionRecord, limit: Limit, context: EvictionContext) -> EvictionRecord:
@@ -154,6 +155,8 @@ def _is_overtaken(begun: Candidate, limit: Limit, context: EvictionContext) -> b
     urgency = context.urgency(begun)
     for record in _records(begun, limit, context):
         if record.rule in _URGENT_PLANS or not context.uses_limits(record):
+            continue
+        if limit in PRESET_LIMITS and context.policy.is_paced_fix(record):
             continue
         other = context.policy.urgency_of(record.rule)
         surge = record.surge
@@ -222,8 +225,8 @@ _LEAST_KEPT: Final = 2  # one for load, and one for memory
 class Allowance(NamedTuple):
     """A limit as it applies to one candidate, with a plain `max`.
 
-    `section` is where the policy sets it, and `rule` the rule whose evictions it counts, if not all. `kept` of its
-    places are only for more urgent moves.
+    `section` is where the policy sets it, and empty for `FIX_LIMIT`. `rule` is the rule whose evictions it counts, if
+    not all. `kept` of its places are only for more urgent moves.
     """
 
     limit: Limit
@@ -251,7 +254,8 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
     A rule's own `limits` count only its evictions and relief plans. Clean-ups are counted apart, and the moves
     of consolidation count only against their own limits. So do paced moves, except that a limit which is stricter than
-    the default of its scope binds and counts them too. Such a limit also binds relief plans.
+    the default of its scope binds and counts them too. Such a limit also binds relief plans. A fix that starts its
+    replacement first skips the preset's limits, but none that the user has written.
 
     Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half). Urgency
     decides who gets the last ones.
@@ -285,11 +289,7 @@ def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allow
             Allowance(sized_limit(written, candidate, context), section, candidate.rule) for written in settings.limits
         )
         return
-    for limit in (sized_limit(written, candidate, context) for written in policy.eviction.limits):
-        kept = kept_places(limit.max, candidate, context)
-        if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:
-            kept = max(kept, min(1, limit.max))
-        yield Allowance(limit, section, kept=kept)
+    yield from _shared_allowances(candidate, context, section)
     if context.single_limits and (context.purpose == RELIEF or is_paced_plan(context)):
         yield from (
             Allowance(sized_limit(written, candidate, context), "eviction")
@@ -303,6 +303,19 @@ def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allow
     if rule in policy.rules:
         for limit in policy.rules[rule].limits:
             yield Allowance(sized_limit(limit, candidate, context), f"rules.{rule}", rule)
+
+
+def _shared_allowances(candidate: Candidate, context: EvictionContext, section: str) -> Iterator[Allowance]:
+    """Yield `eviction.limits`. For a paced fix, `FIX_LIMIT` takes the place of the preset's."""
+    binding = context.policy.eviction.limits
+    if context.policy.is_paced_fix(candidate):
+        binding = tuple(written for written in binding if written not in PRESET_LIMITS)
+        yield Allowance(sized_limit(FIX_LIMIT, candidate, context), "", candidate.rule)
+    for limit in (sized_limit(written, candidate, context) for written in binding):
+        kept = kept_places(limit.max, candidate, context)
+        if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:
+            kept = max(kept, min(1, limit.max))
+        yield Allowance(limit, section, kept=kept)
 
 
 def urgent_part(most: int) -> int:
@@ -346,7 +359,8 @@ def _exhausted(allowance: Allowance, candidate: Candidate, context: EvictionCont
         state += f", next in {format_duration(frees - context.now)}"
     elif not kept:
         state = "no evictions allowed"
-    message = f"{limit.scope} limit of {limit.max} per {format_duration(limit.window)} in {section}.limits: {state}"
+    source = f"in {section}.limits" if section else f"for fixes by {rule}"
+    message = f"{limit.scope} limit of {limit.max} per {format_duration(limit.window)} {source}: {state}"
     return Refusal(LIMITS, message, Scope(limit.scope), until=frees)
 
 

@@ -26,7 +26,8 @@ def is_paced(candidate: Candidate, context: EvictionContext) -> bool:
 
 def _rolling_update(candidate: Candidate, context: EvictionContext) -> Strategy | None:
     rule = None if context.purpose else context.policy.rules.get(candidate.rule)
-    workload = context.workload(candidate) if (rule.in_waves if rule else is_paced_plan(context)) else None
+    paced = (rule.in_waves or context.policy.is_paced_fix(candidate)) if rule else is_paced_plan(context)
+    workload = context.workload(candidate) if paced else None
     strategy = workload.strategy if workload else None
     return strategy if strategy and strategy.plain and not strategy.recreate else None
 

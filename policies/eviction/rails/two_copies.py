@@ -178,7 +178,7 @@ def check_copies(candidate: Candidate, context: EvictionContext, *, waived: Copi
         if why := row(candidate.pod, workload, context):
             if kind is ObstacleKind.NO_PROBE and max_in_flight.spare_pods(candidate, context):
                 continue
-            wave = max_in_flight.wave_of(candidate, context) if kind is ObstacleKind.BUSY else ()
+            wave = max_in_flight.wave_of(replace(candidate, surge=True), context) if kind is ObstacleKind.BUSY else ()
             if not wave or not is_only_busy_with(wave, workload, context.view):
                 return SurgeObstacle(kind, why)
     return None

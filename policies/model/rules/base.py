@@ -77,6 +77,8 @@ class RuleSettings(Section):
     in_waves: ClassVar[bool] = False
     # True if its `limits` replace `eviction.limits`, so that its many moves use up nothing that others need.
     has_own_limits: ClassVar[bool] = False
+    # True if it fixes a hard constraint. Its surges then come in waves, and skip the preset's `eviction.limits`.
+    is_fix: ClassVar[bool] = False
     urgency: ClassVar[Urgency] = Urgency.REPAIR
 
     type: str = Field(default="", description="Which rule this is. You need it only if NAME is your own.")

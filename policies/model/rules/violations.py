@@ -22,14 +22,17 @@ def _taint(text: str) -> str:
 TaintName = Annotated[str, AfterValidator(_taint)]
 
 
-class NodeTaintsRule(RuleSettings):
+class _HardConstraintRule(RuleSettings):
+    must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
+
+
+class NodeTaintsRule(_HardConstraintRule):
     """Moves a pod that does not tolerate a `NoSchedule` taint of its node.
 
     Cordons, and the taints of autoscalers, drains and Fargate, never count. Temporary taints (`node.kubernetes.io/*`,
     `*/agent-not-ready`) count only if you include them.
     """
-
-    must_last: ClassVar[bool] = True
 
     type: Literal["nodeTaints"] = "nodeTaints"
     included_taints: tuple[TaintName, ...] = Field(
@@ -46,10 +49,8 @@ class NodeTaintsRule(RuleSettings):
                 yield Remark(at=("includedTaints", index), message=message)
 
 
-class NodeAffinityRule(RuleSettings):
+class NodeAffinityRule(_HardConstraintRule):
     """Moves a pod whose node no longer matches its `nodeSelector` or required node affinity."""
-
-    must_last: ClassVar[bool] = True
 
     type: Literal["nodeAffinity"] = "nodeAffinity"
 
@@ -82,28 +83,22 @@ class NodeConditionsRule(RuleSettings):
     )
 
 
-class PodAntiAffinityRule(RuleSettings):
+class PodAntiAffinityRule(_HardConstraintRule):
     """Moves a pod that breaks a required pod anti-affinity, its own or a neighbour's."""
-
-    must_last: ClassVar[bool] = True
 
     type: Literal["podAntiAffinity"] = "podAntiAffinity"
 
 
-class PodAffinityRule(RuleSettings):
+class PodAffinityRule(_HardConstraintRule):
     """Moves a pod to the pods that its required pod affinity names.
 
     It waits while those pods are Pending or rolling out.
     """
 
-    must_last: ClassVar[bool] = True
-
     type: Literal["podAffinity"] = "podAffinity"
 
 
-class TopologySpreadRule(RuleSettings):
+class TopologySpreadRule(_HardConstraintRule):
     """Moves the fewest pods that restore their `DoNotSchedule` topology spread constraints."""
-
-    must_last: ClassVar[bool] = True
 
     type: Literal["topologySpread"] = "topologySpread"

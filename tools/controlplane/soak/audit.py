@@ -33,12 +33,14 @@ class SoakRules:
     `limits` is keyed by `AuditedMove.budget`, and `rule_limits` by rule. `users` are Bayplan's, and `outsiders` others
     who evict. `longest_open` bounds how long a node may be closed, and a plan, record or hold unfinished. `held` has
     the UIDs of the pods for which a drain has waited. The rules in `apart` have only these limits, and use up no other.
+    So do the surges of the rules in `fixes`.
     A pod may stay detached for `longest_rollback` past its own deadline, and for `longest_hold` more if it is `held`.
     """
 
     limits: Mapping[str, Sequence[Limit]]
     rule_limits: Mapping[str, Sequence[Limit]] = field(default_factory=dict)
     apart: Mapping[str, Sequence[Limit]] = field(default_factory=dict)
+    fixes: Mapping[str, Sequence[Limit]] = field(default_factory=dict)
     users: frozenset[str] = frozenset()
     outsiders: frozenset[str] = frozenset()
     held: frozenset[str] = frozenset()
@@ -83,10 +85,13 @@ def audit_soak(
     withdrawn = {uid for surge in audit.surges for uid in surge.withdrawn}
     evicted = {call.uid for call in granted if call.user in rules.users} - withdrawn
     moves = trace_moves(changes, evicted=evicted, held=rules.held)
+    limited = [
+        move for move in moves if move.rule not in rules.apart and not (move.surged and move.rule in rules.fixes)
+    ]
     others = (
         *(f"{move}, expected a record" for move in moves if move.done and move.rule == NO_RULE),
-        *over_limits([move for move in moves if move.rule not in rules.apart], rules.limits),
-        *over_rule_limits(moves, rules.apart),
+        *over_limits(limited, rules.limits),
+        *over_rule_limits(moves, {**rules.apart, **rules.fixes}),
         *over_max_surge(moves),
         *over_rule_limits(moves, rules.rule_limits),
         *pending_beside_room(changes, longest=rules.longest_pending, until=until),

@@ -63,6 +63,7 @@ class AuditedMove:
     meant_for: str | None
     departing: frozenset[str]
     ended: float = math.inf
+    surged: bool = False
     done: bool = False
     target: str = ""
     replacement: str = ""
@@ -124,6 +125,7 @@ class _Tracer:
         elif replica_set_of(before) and not replica_set_of(after):
             if not (uid in self.held and is_marked_for_drain(after)):
                 self.surging[uid] = self._begin(replace(change, body=before))
+                self.surging[uid].surged = True
         elif replica_set_of(after) and uid in self.surging:
             self.surging.pop(uid).ended = change.at
 

@@ -26,6 +26,7 @@ from evaluation.soak.disturbances import Disturbances, Emergency
 from evaluation.soak.replicas import UnevenReplicas
 from evaluation.soak.setting import (
     APART,
+    FIXES,
     HEADROOM,
     HOLDS,
     LIMITS,
@@ -210,6 +211,7 @@ def _rules(stage: Stage, drainer: Drainer, *, optional: bool) -> SoakRules:
     return SoakRules(
         limits=LIMITS,
         apart=APART,
+        fixes=FIXES,
         rule_limits=RULE_LIMITS if optional else {},
         users=frozenset({*stage.users, GIVE_BACK}),
         outsiders=DRAINERS,

@@ -56,6 +56,9 @@ LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     CONSOLIDATION: (Limit("workload", 3, 600), Limit("cluster", 60, 600)),
 }
 APART: Final[Mapping[str, Sequence[Limit]]] = {"plan": _PLANS, "evenOut": (Limit("cluster", 50, 600),)}
+FIXES: Final[Mapping[str, Sequence[Limit]]] = dict.fromkeys(
+    ("nodeTaints", "nodeAffinity", "podAffinity", "podAntiAffinity", "topologySpread"), (Limit("cluster", 50, 600),)
+)
 RULE_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     "duplicates": (Limit("cluster", 3, 600),),
     "expectedOverload": (Limit("cluster", 4, 600),),
