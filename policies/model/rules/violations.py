@@ -22,17 +22,15 @@ def _taint(text: str) -> str:
 TaintName = Annotated[str, AfterValidator(_taint)]
 
 
-class _HardConstraintRule(RuleSettings):
-    must_last: ClassVar[bool] = True
-    is_fix: ClassVar[bool] = True
-
-
-class NodeTaintsRule(_HardConstraintRule):
+class NodeTaintsRule(RuleSettings):
     """Moves a pod that does not tolerate a `NoSchedule` taint of its node.
 
     Cordons, and the taints of autoscalers, drains and Fargate, never count. Temporary taints (`node.kubernetes.io/*`,
     `*/agent-not-ready`) count only if you include them.
     """
+
+    must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["nodeTaints"] = "nodeTaints"
     included_taints: tuple[TaintName, ...] = Field(
@@ -49,8 +47,11 @@ class NodeTaintsRule(_HardConstraintRule):
                 yield Remark(at=("includedTaints", index), message=message)
 
 
-class NodeAffinityRule(_HardConstraintRule):
+class NodeAffinityRule(RuleSettings):
     """Moves a pod whose node no longer matches its `nodeSelector` or required node affinity."""
+
+    must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["nodeAffinity"] = "nodeAffinity"
 
@@ -83,22 +84,31 @@ class NodeConditionsRule(RuleSettings):
     )
 
 
-class PodAntiAffinityRule(_HardConstraintRule):
+class PodAntiAffinityRule(RuleSettings):
     """Moves a pod that breaks a required pod anti-affinity, its own or a neighbour's."""
+
+    must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["podAntiAffinity"] = "podAntiAffinity"
 
 
-class PodAffinityRule(_HardConstraintRule):
+class PodAffinityRule(RuleSettings):
     """Moves a pod to the pods that its required pod affinity names.
 
     It waits while those pods are Pending or rolling out.
     """
 
+    must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
+
     type: Literal["podAffinity"] = "podAffinity"
 
 
-class TopologySpreadRule(_HardConstraintRule):
+class TopologySpreadRule(RuleSettings):
     """Moves the fewest pods that restore their `DoNotSchedule` topology spread constraints."""
+
+    must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["topologySpread"] = "topologySpread"
