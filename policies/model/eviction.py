@@ -110,9 +110,9 @@ DEFAULT_LIMITS: Final = (
 )
 _DEFAULT_OF: Final = {limit.scope: limit for limit in DEFAULT_LIMITS}
 # The limits of `recommended-v2`. They let a move for load show its effect, and a fix has no effect to wait for.
-PRESET_LIMITS: Final = frozenset({*DEFAULT_LIMITS[:-1], Limit(scope="cluster", max=10, window=600.0, orShare="1%")})
+PRESET_LIMITS: Final = frozenset({*DEFAULT_LIMITS[:-1], Limit(scope="cluster", max=10, window=600.0, or_share=0.01)})
 # Takes their place for each rule's fixes that start the replacement first.
-FIX_LIMIT: Final = Limit(scope="cluster", max=50, window=600.0, orShare="1%")
+FIX_LIMIT: Final = Limit(scope="cluster", max=50, window=600.0, or_share=0.01)
 
 
 def tightened(limits: Sequence[Limit]) -> list[Limit]:
