@@ -131,10 +131,10 @@ def test_an_event_is_reported_in_the_step_that_begins_with_it():
 
 
 @pytest.mark.slow
-def test_the_default_policy_moves_a_pod_off_a_tainted_node_without_a_gap():
+def test_the_default_policy_moves_misplaced_pods_without_a_gap():
     outcome = run(shipped("misplaced-pods", duration=285))
 
-    assert [one.rule for one in outcome.evictions] == ["nodeTaints"]
+    assert [one.rule for one in outcome.evictions] == ["nodeTaints", "nodeTaints", "nodeAffinity"]
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0
 
 
