@@ -30,6 +30,7 @@ class NodeTaintsRule(RuleSettings):
     """
 
     must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["nodeTaints"] = "nodeTaints"
     included_taints: tuple[TaintName, ...] = Field(
@@ -50,6 +51,7 @@ class NodeAffinityRule(RuleSettings):
     """Moves a pod whose node no longer matches its `nodeSelector` or required node affinity."""
 
     must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["nodeAffinity"] = "nodeAffinity"
 
@@ -86,6 +88,7 @@ class PodAntiAffinityRule(RuleSettings):
     """Moves a pod that breaks a required pod anti-affinity, its own or a neighbour's."""
 
     must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["podAntiAffinity"] = "podAntiAffinity"
 
@@ -97,6 +100,7 @@ class PodAffinityRule(RuleSettings):
     """
 
     must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["podAffinity"] = "podAffinity"
 
@@ -105,5 +109,6 @@ class TopologySpreadRule(RuleSettings):
     """Moves the fewest pods that restore their `DoNotSchedule` topology spread constraints."""
 
     must_last: ClassVar[bool] = True
+    is_fix: ClassVar[bool] = True
 
     type: Literal["topologySpread"] = "topologySpread"
