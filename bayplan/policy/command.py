@@ -28,7 +28,7 @@ from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
 from policies.model.differences import changed_settings
 from policies.model.document import PolicyErrors, PolicyProblem
-from policies.model.eviction import Limit
+from policies.model.eviction import FIX_LIMIT, PRESET_LIMITS, Limit
 from policies.model.fields import duration_text
 from policies.model.loading import LoadedPolicy, dump, load, load_preset, policy_to_dict
 from policies.model.policy import Policy, with_prometheus
@@ -319,7 +319,7 @@ def _overview(policy_: Policy) -> Table:
             f"at most {policy_.buoyancy.max_refused_nodes:.0%} of nodes"
         ),
         "rules": ", ".join(rule.name for rule in rules_for(policy_)) or "none",
-        "limits": "\n".join(_limit(limit) for limit in eviction.limits) or "none",
+        "limits": "\n".join(_limits(policy_)) or "none",
         "plans": _plans(policy_),
     }
     if policy_.steers_by_webhook:
@@ -329,6 +329,14 @@ def _overview(policy_: Policy) -> Table:
         if setting not in unused:
             table.add_row(setting, value)
     return table
+
+
+def _limits(policy_: Policy) -> list[str]:
+    lines = [*map(_limit, policy_.eviction.limits)]
+    has_fixes = any(rule.enabled and rule.is_fix for rule in policy_.rules.values())
+    if has_fixes and PRESET_LIMITS.issubset(policy_.eviction.limits):
+        lines.append(f"fixes by a surge skip the preset's: {_limit(FIX_LIMIT)} for each rule")
+    return lines
 
 
 def _limit(limit: Limit) -> str:

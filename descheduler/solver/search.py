@@ -184,6 +184,8 @@ class IncumbentSearch:
 
     def _would_do(self, found: PlanScore) -> bool:
         """Return whether only a few pods wait, and a plan places them all without evicting any."""
+        if self.prepared.tables.leaving.any():  # pods that must leave their node count as unplaced too
+            return False
         lost = int(self.hopeless.sum())
         return sum(self.baseline.unplaced) - lost <= _FEW_PODS and sum(found.unplaced) == lost
 

@@ -1,6 +1,7 @@
 """When a solve ends before its time limit."""
 
 import threading
+from dataclasses import replace
 from types import SimpleNamespace
 
 import numpy as np
@@ -23,9 +24,10 @@ def time(monkeypatch):
     return manual
 
 
-def start(*waiting, **options):
+def start(*waiting, leaving=False, **options):
     """Return the search for two pods that run on the first of two nodes, and for waiting pods with these CPUs."""
     running = [make_item(f"running-{cpu}", requests=(cpu, 1, 1), node=0) for cpu in (10, 20)]
+    running[1] = replace(running[1], must_leave=leaving)
     pending = [make_item(f"waiting-{at}", requests=(cpu, 1, 1), node=None) for at, cpu in enumerate(waiting)]
     stop = threading.Event()
     problem = make_problem([*running, *pending], [make_site("a"), make_site("b")])
@@ -40,6 +42,7 @@ def start(*waiting, **options):
         pytest.param([50] * 4, [0, 1, 0, 0, 0, 0], {}, False, id="four pods"),
         pytest.param([50, 50], [0, 1, 0, PENDING], {}, False, id="a pod still waits"),
         pytest.param([50, 50], [0, PENDING, 0, 0], {"evict_for_count": True}, False, id="a pod is evicted"),
+        pytest.param([], [0, 1], {"leaving": True}, False, id="a pod must leave its node"),
         pytest.param([50], [0, 1, 0], {"time_limit": 100.0}, False, id="a long time limit"),
     ],
 )

@@ -4,7 +4,9 @@ from dataclasses import replace
 
 import pytest
 import yaml
+from click.testing import CliRunner
 
+from bayplan.cli import main
 from policies.eviction.rails.limits import check_limits
 from policies.model.eviction import PRESET_LIMITS
 from policies.model.loading import load
@@ -67,3 +69,14 @@ def test_a_written_list_may_allow_more_than_50_fixes():
     generous = {"limits": [{"scope": "cluster", "max": 1000, "window": "10m"}]}
 
     assert refusal(move("nodeTaints"), after=move("nodeTaints"), count=60, eviction=generous) is None
+
+
+@pytest.mark.parametrize(("limits", "is_said"), [({"add": []}, True), ([ONE_PER_NODE], False)])
+def test_policy_check_names_the_limit_of_fixes(limits, is_said, tmp_path):
+    policy = {"preset": "recommended-v2", "rules": {"nodeTaints": {"enabled": True}}, "eviction": {"limits": limits}}
+    (tmp_path / "policy.yaml").write_text(yaml.safe_dump(policy))
+
+    printed = CliRunner().invoke(main, ["policy", "check", str(tmp_path / "policy.yaml")]).output
+
+    assert "Summary" in printed
+    assert ("fixes by a surge" in printed) is is_said
