@@ -92,7 +92,8 @@ def _mix(
 
 
 def _mean(appetites: Sequence[Appetite]) -> Appetite:
-    return Appetite(fmean(each.share for each in appetites), fmean(each.surplus for each in appetites))
+    shares, surpluses = zip(*appetites, strict=True)
+    return Appetite(fmean(shares), fmean(surpluses))
 
 
 def _size(amounts: Mapping[str, int], *, replicas: int) -> Size:
