@@ -167,10 +167,11 @@ class After:
     happen: Callable[[], object]
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:  # noqa: ARG002
-        """Serve the call, then run the callback."""
-        answer = serve()
-        self.happen()
-        return answer
+        """Serve the call, then run the callback, also if the server has refused the call."""
+        try:
+            return serve()
+        finally:
+            self.happen()
 
 
 def _serve_and_discard(serve: Serve) -> None:

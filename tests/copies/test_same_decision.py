@@ -106,10 +106,15 @@ def test_a_file(copy, seed):
 @pytest.mark.slow
 @seeds
 def test_a_masked_snapshot(seed):
-    """The rule evenOut breaks ties by the names of nodes and pods, which masking changes."""
-    decide = partial(decisions, seed=seed, loaded=WITHOUT_EVENING)
+    """Masking changes the order of names. By that, evenOut breaks ties, and pods take turns to leave a tainted node."""
+    original = full_snapshot(seed)
+    tainted = {("victim", pod.name): ("victim", "n2") for pod in original.cluster.pods.values() if pod.node == "n2"}
 
-    assert decide(mask(full_snapshot(seed), salt="salt"), rename=name_masker("salt")) == decide(full_snapshot(seed))
+    def decide(snapshot, **masking):
+        found = decisions(snapshot, seed, loaded=WITHOUT_EVENING, **masking)
+        return {tainted.get(key, key): decision for key, decision in found.items()}
+
+    assert decide(mask(original, salt="salt"), rename=name_masker("salt")) == decide(original)
 
 
 def test_a_masked_pod_is_measured_under_the_masked_name_of_its_workload():
