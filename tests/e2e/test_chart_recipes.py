@@ -50,7 +50,9 @@ def test_hardware_counters_add_the_papers_two_resources_to_the_preset():
     policy = policy_of("", "hardware-counters")
 
     assert policy.model_dump(exclude={"signals": {"resources": COUNTED}}) == without
-    assert all(policy.signals.resources[name] == paper[name] for name in COUNTED)
+    # The recipe also has a query that tells heavy workloads from light ones.
+    assert all(policy.signals.resources[name].model_copy(update={"workload": None}) == paper[name] for name in COUNTED)
+    assert policy.signals.resources["memory-bandwidth"].workload
     assert policy_of("kubelets=verified", "hardware-counters").signals.resources == policy.signals.resources
 
 
