@@ -1,9 +1,11 @@
 """The rows `bind` and `tuning` compare like with like, and report a miss as one."""
 
 import pytest
+import yaml
 
 from bench import results
 from bench.rows.bind import COMPARISONS, Turn
+from controlplane.configs import scheduler_configuration
 
 
 @pytest.mark.parametrize("comparison", COMPARISONS[3:], ids=lambda one: f"{one.measured.label}, {one.reference.label}")
@@ -20,6 +22,16 @@ def test_the_reference_of_bind_has_no_setting():
     assert COMPARISONS[0].reference.configuration("").keys() == {"apiVersion", "kind", "profiles"}
 
 
+def test_the_default_limit_of_requests_reaches_both_sides_or_neither():
+    def qps(side):
+        written = scheduler_configuration(side.configuration("http://extender"), kubeconfig_file="kubeconfig")
+        return yaml.safe_load(written)["clientConnection"]["qps"]
+
+    limits = [(qps(one.measured), qps(one.reference)) for one in COMPARISONS if one.measured.own]
+
+    assert limits == [(1000, 1000), (1000, 1000), (50, 50), (50, 50)]
+
+
 def test_the_own_scheduler_has_only_the_settings_that_assess_prints():
     configuration = COMPARISONS[1].measured.configuration("http://bayplan")
 
@@ -34,7 +46,7 @@ def test_processor_time_counts_only_with_every_replacement_on_its_node(seconds, 
     assert one.cost({one.measured: [Turn(rate=1, seconds=seconds, landed=landed)], one.reference: [stock]}).met is met
 
 
-@pytest.mark.parametrize(("at", "cells"), [(3, "1.05 | **no**"), (0, "1.05 | ")])
+@pytest.mark.parametrize(("at", "cells"), [(6, "1.05 | **no**"), (0, "1.05 | ")])
 def test_the_median_round_is_judged_only_where_there_is_a_target(at, cells):
     comparison = COMPARISONS[at]
 

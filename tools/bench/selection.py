@@ -9,9 +9,14 @@ from typing import Final
 from bench.results import markdown
 
 _SCHEDULERS: Final = {
-    "your own kube-scheduler": "own scheduler with Bayplan",
-    "the chart's second scheduler": "Bayplan",
-    "a scheduler that searches all nodes": "Bayplan on all nodes",
+    ("50, the default", "none"): "stock, default qps",
+    ("50", "a Go server that does nothing"): "own scheduler with Go echo, default qps",
+    ("50", "**Bayplan, as in the README**"): "own scheduler with Bayplan, default qps",
+    ("1,000", "none"): "stock",
+    ("1,000", "a Go server that does nothing"): "own scheduler with Go echo",
+    ("1,000", "Bayplan"): "own scheduler with Bayplan",
+    ("500", "Bayplan, in the chart's second scheduler"): "Bayplan",
+    ("500", "Bayplan, searching all nodes"): "Bayplan on all nodes",
 }
 _SIZING: Final = {
     "extender: a filter call": "filter, 5,000 nodes",
@@ -46,12 +51,8 @@ def tables(figures: Mapping[str, str]) -> dict[str, str]:
         return figures.get(name, "not measured")
 
     schedulers = (
-        [
-            label,
-            figure(f"kube-scheduler's CPU time a pod, 1,000 nodes: {name} ÷ stock").partition(";")[0],
-            figure(f"bind rate, {name} ÷ stock"),
-        ]
-        for label, name in _SCHEDULERS.items()
+        [*labels, *figure(f"pods a second; kube-scheduler's ms a pod: {name}").partition("; ")[::2]]
+        for labels, name in _SCHEDULERS.items()
     )
     sizing = ([label, figure(name)] for label, name in _SIZING.items())
     prometheus = (
@@ -60,7 +61,7 @@ def tables(figures: Mapping[str, str]) -> dict[str, str]:
     )
     peer = ([label, *_both_sides(figure(name))] for label, name in _PEER.items())
     return {
-        "extender": markdown(["the extender is called by", "CPU time per pod", "pods bound per second"], schedulers),
+        "extender": markdown(["`qps`", "extender", "pods bound per second", "CPU time per pod, ms"], schedulers),
         "sizing": markdown(["", "measured"], sizing),
         "prometheus": markdown(["", *(f"{nodes} nodes" for nodes in _PROMETHEUS_SIZES)], prometheus),
         "peer": markdown(["", "Bayplan", "descheduler"], peer),

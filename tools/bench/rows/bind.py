@@ -1,6 +1,7 @@
 """Row `bind`: processor time and bind rate of a real kube-scheduler as it comes, and as Bayplan configures it.
 
-That is the chart's second scheduler, and the cluster's own with the file that `assess` prints.
+That is the chart's second scheduler, and the cluster's own with the file that `assess` prints. The own
+scheduler runs with its default limit of requests and with that limit lifted, each beside a Go server that does nothing.
 
 Row `tuning`: the rate when every node is searched, with two echoes in Bayplan's place or one setting changed. The
 set-ups take turns on one control plane, every other round in reverse order to cancel out drift.
@@ -39,7 +40,8 @@ _ROUNDS: Final = 3
 _CLOSE_ROUNDS: Final = 5  # where single rounds differ by more than the margin to the target
 _BOUND_WITHIN: Final = 180.0
 _TIMEOUT: Final = "5s"  # a call that timed out on a busy machine would count as a fast one
-_EDGE: Final = SIZES.pods // 10  # at each end: the scheduler starts, the queue runs empty
+_STEADY: Final = slice(SIZES.pods // 4, -SIZES.pods // 10)  # after the first burst, and before the queue runs empty
+_DEFAULT_LIMIT: Final = {"qps": 50, "burst": 100}  # kube-scheduler's own; the test control plane lifts it to 1,000
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -61,9 +63,22 @@ class SchedulerSetup:
     entry: Mapping[str, object] = field(default_factory=dict)
     stock: bool = False  # nothing of the shipped configuration but the profile's name
     own: bool = False  # the file of `assess` and the extender's own account, in place of the second scheduler's
+    limited: bool = False  # to kube-scheduler's default of requests a second, as in the README's file
 
     def configuration(self, url: str) -> dict[str, Any]:
         """Return the KubeSchedulerConfiguration for an extender that listens at `url`."""
+        found = self._unlimited(url)
+        return found | {"clientConnection": _DEFAULT_LIMIT} if self.limited else found
+
+    def figures(self, turns: Sequence[Turn]) -> BenchResult:
+        """Return the median rate and processor time of its turns."""
+        rates = [turn.rate for turn in turns]
+        milliseconds = statistics.median(turn.seconds for turn in turns) * 1e3
+        what = f"pods a second; kube-scheduler's ms a pod: {self.label}"
+        seen = f"{statistics.median(rates):.0f} ({min(rates):.0f} to {max(rates):.0f}); {milliseconds:.1f}"
+        return BenchResult(row="bind", what=what, target="", seen=seen, ratio="", met=None, cells=(what, seen))
+
+    def _unlimited(self, url: str) -> dict[str, Any]:
         shipped = yaml.safe_load(SCHEDULER_CONFIGURATION.read_text())
         if self.stock:
             head = {key: shipped[key] for key in ("apiVersion", "kind")}
@@ -129,10 +144,17 @@ _OWN: Final = SchedulerSetup("own scheduler with Bayplan", own=True)
 _STOCK: Final = SchedulerSetup("stock", None, stock=True)
 _ALL_NODES: Final = SchedulerSetup("Bayplan on all nodes")
 _GO: Final = SchedulerSetup("Go echo", "go")
+_OWN_GO: Final = SchedulerSetup("own scheduler with Go echo", "go", own=True)
+_LIMITED_STOCK: Final = SchedulerSetup("stock, default qps", None, stock=True, limited=True)
+_LIMITED_OWN: Final = SchedulerSetup("own scheduler with Bayplan, default qps", own=True, limited=True)
+_LIMITED_GO: Final = SchedulerSetup("own scheduler with Go echo, default qps", "go", own=True, limited=True)
 COMPARISONS: Final = (
     RateComparison("bind", _BAYPLAN, _STOCK, rounds=_CLOSE_ROUNDS, most_cpu=1.25),
     RateComparison("bind", _OWN, _STOCK, least=0.5, rounds=_CLOSE_ROUNDS, most_cpu=1.8),
     RateComparison("bind", _ALL_NODES, _STOCK, rounds=2),
+    RateComparison("bind", _OWN, _OWN_GO, rounds=_CLOSE_ROUNDS),
+    RateComparison("bind", _LIMITED_OWN, _LIMITED_STOCK, least=0.95),
+    RateComparison("bind", _LIMITED_OWN, _LIMITED_GO),
     RateComparison("tuning", _ALL_NODES, _GO, least=1.1, rounds=_CLOSE_ROUNDS),
     RateComparison("tuning", _ALL_NODES, SchedulerSetup("Flask echo", "flask"), least=0.9),
     RateComparison("tuning", _GO, SchedulerSetup("no extender", None)),
@@ -164,6 +186,8 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
             for side in reversed(seen) if number % 2 else seen:
                 if side in due:
                     seen[side].append(turns.take(side))
+    sides = dict.fromkeys(side for one in comparisons if one.row == "bind" for side in (one.measured, one.reference))
+    yield from (side.figures(seen[side]) for side in sides)
     for one in comparisons:
         if one.reference.stock:
             yield one.cost(seen)
@@ -220,7 +244,7 @@ class _Turns:
             plane.stop_scheduler(population.SCHEDULER)
         paths = {RECORDS, *(f"/api/v1/namespaces/{population.namespace(one)}/pods" for one in self.owners)}
         self.crowd.each(paths, lambda api, path: api.delete(path, gracePeriodSeconds="0"))
-        moments = sorted(at for _, at in _bound(observer).values())[_EDGE:-_EDGE]
+        moments = sorted(at for _, at in _bound(observer).values())[_STEADY]
         places = {(name.rpartition("-")[0], node) for name, (node, _) in _bound(observer).items()}
         landed = sum((move.controller.name, move.destination) in places for move in moves if move.controller)
         return Turn(rate=(len(moments) - 1) / (moments[-1] - moments[0]), seconds=seconds / SIZES.pods, landed=landed)
