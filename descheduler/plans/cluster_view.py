@@ -225,6 +225,10 @@ class ListingClusterReader:
     clock: Clock
     _last: tuple[float, Cluster] | None = field(default=None, init=False)
     _took: float = field(default=0.0, init=False)
+    # Each step of a plan lists the cluster again, and few objects change between two steps.
+    _kinds: tuple[listing.WatchedKind[Any], ...] = field(
+        default_factory=lambda: tuple(map(listing.remembering, listing.DESCHEDULER_KINDS)), init=False
+    )
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
         """Return the cached list or a new one. If listing fails, pods and nodes are marked unreadable.
@@ -266,7 +270,7 @@ class ListingClusterReader:
             ApiError: nothing at all can be read.
         """
         began = self.clock.monotonic()
-        cluster = listing.list_cluster(self.api, server_time=api.ServerTime(self.clock))
+        cluster = listing.list_cluster(self.api, kinds=self._kinds, server_time=api.ServerTime(self.clock))
         self._took = self.clock.monotonic() - began
         self._last = (began, cluster)
         return cluster

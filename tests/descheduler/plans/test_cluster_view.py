@@ -214,6 +214,23 @@ def test_who_lists_lists_less_often_where_a_list_takes_long() -> None:
         assert look() is not again
 
 
+def test_a_new_list_decodes_only_the_pods_that_changed() -> None:
+    site = paper()
+    reader = ListingClusterReader(site.server, site.clock)
+    before = reader.consistent()
+    site.server.request(
+        "PATCH",
+        "/api/v1/namespaces/default/pods/pod4-0",
+        body={"metadata": {"labels": {"changed": "yes"}}},
+        content_type="application/merge-patch+json",
+    )
+
+    after = reader.consistent()
+
+    assert after.pods["uid-pod4-0"].labels["changed"] == "yes"
+    assert after.pods["uid-pod3-0"] is before.pods["uid-pod3-0"]
+
+
 def test_validation_reads_what_a_stalled_watch_missed_without_listing_many_pods(monkeypatch) -> None:
     monkeypatch.setattr(cluster_view, "LONG_LIST", 1)
     stalled = Scene()
