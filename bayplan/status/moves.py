@@ -73,6 +73,8 @@ def _progress(record: EvictionRecord) -> str:
         return record.surge.message or "the replacement starts first"
     if record.state is not RecordState.ACCEPTED:
         return f"the eviction is not confirmed: {record.answer or 'no answer yet'}"
+    if record.verification.ready_at is not None:
+        return "evicted; checking that the replacement stays Ready"
     return "evicted; waiting for a Ready replacement"
 
 

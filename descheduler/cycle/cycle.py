@@ -44,7 +44,7 @@ from descheduler.cycle.stuck_nodes import StuckNodes
 from descheduler.cycle.surges import CycleSurges
 from descheduler.cycle.totals import TotalsCounter
 from descheduler.ledger.expiry import ExpiryClock
-from descheduler.ledger.store import Ledger, LedgerUnreadable, on_one_clock
+from descheduler.ledger.store import Ledger, LedgerUnreadable, is_open, on_one_clock
 from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import decisions
 from descheduler.reporting.decisions import CycleResult
@@ -355,7 +355,9 @@ class Cycle:
 
         self._services.update(None if state.mixed else state.analysis, use=self._tolerances.use)
         attempts = run.attempts + run.unlisted_attempts
-        landed_surges = [(record, record.verification) for record in ended_surges if record.counts]
+        # A surge whose replacement is not confirmed yet is reported later, like a plain eviction.
+        confirmed = (record for record in ended_surges if record.counts and not is_open(record))
+        landed_surges = [(record, record.verification) for record in confirmed]
         result = CycleResult(
             at=state.cluster.now,
             mode="observe" if state.observing else "enforce",

@@ -230,7 +230,8 @@ def _under_way(records: Iterable[EvictionRecord]) -> _Next | None:
         if record.surging:
             return _Next(f"{pod} is moving: it leaves once its replacement has been Ready for a while.")
         if record.counts and record.verification.landing is Landing.PENDING:
-            return _Next(f"{pod} is moving: Bayplan waits for its replacement to be Ready.")
+            verb = "be" if record.verification.ready_at is None else "stay"
+            return _Next(f"{pod} is moving: Bayplan waits for its replacement to {verb} Ready.")
     return None
 
 

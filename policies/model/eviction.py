@@ -27,6 +27,8 @@ from policies.values.pods import EVICT, NodeVolume
 from policies.values.resources import whole
 from policies.values.workload_kinds import ROLLOUT, WorkloadKind
 
+DEFAULT_READY_FOR: Final = 30.0  # seconds; catches most crashes at start-up
+
 
 class Limit(Section):
     """A rate limit allows `max` evictions in any `window`.
@@ -286,8 +288,10 @@ class Eviction(Section):
         "minutes, or `minPodAge` if that is shorter.",
     )
     ready_for: Seconds = Field(
-        default=30.0,  # catches most crashes at start-up
-        description="How long the new pod must be Ready before its workload loses another pod.",
+        default=DEFAULT_READY_FOR,
+        description="How long the new pod must be Ready before its workload loses another pod. A surge's old pod "
+        "waits as long, but only 5 s if it has a readiness probe, other replicas serve, and no earlier replacement "
+        "failed. A value above `30s` turns that shorter wait off.",
     )
     consecutive: int = Field(
         default=3,  # one outlier evicts nothing

@@ -28,6 +28,7 @@ from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
 from policies.scope import sick_nodes
+from policies.surge.short_wait import SHORT_WAIT
 from policies.surge.undo import IdleCheck, choose_replacement
 from policies.values.cluster import Workload, why_unusable
 from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal, Urgency
@@ -60,7 +61,7 @@ class MoveState:
 
     The context's cluster contains only the workload, its templates, pods and nodes. `failure` is why the ReplicaSet
     cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations. `rules` names the enabled
-    rules; it is None for a plan's surge, which ends with its plan.
+    rules; it is None for a plan's surge, which ends with its plan. `waits_briefly` is the decision of `short_wait.py`.
     """
 
     context: EvictionContext
@@ -68,6 +69,7 @@ class MoveState:
     troubled: Container[str] = ()
     rules: Container[str] | None = None
     is_idle: IdleCheck | None = None
+    waits_briefly: bool = False
 
 
 def surge_of(record: EvictionRecord) -> Surge:
@@ -120,13 +122,19 @@ def after_undoing(record: EvictionRecord, *, obstacle: str, evicted: str) -> Evi
     )
 
 
-def ended(record: EvictionRecord, phase: SurgePhase, *, now: float) -> EvictionRecord:
-    """Return a copy of a record in a final phase. Only the Done phase counts as an eviction."""
+def ended(record: EvictionRecord, phase: SurgePhase, *, now: float, ready_for: float = 0.0) -> EvictionRecord:
+    """Return a copy of a record in a final phase. Only the Done phase counts as an eviction.
+
+    The landing stays Pending if the replacement has not been Ready for `ready_for` seconds. Later cycles verify it.
+    """
     record = replace(record, at=now, ended_at=now)
     if phase is not SurgePhase.DONE:
         return replace(in_phase(record, phase), state=RecordState.REFUSED)
-    replaced = record.verification.replacement_uid is not None
-    seen = replace(record.verification, landing=Landing.MOVED if replaced else Landing.SCALED_DOWN)
+    seen = record.verification
+    if seen.replacement_uid is None:
+        seen = replace(seen, landing=Landing.SCALED_DOWN)
+    elif seen.ready_at is None or max(0.0, now - seen.ready_at) >= ready_for:
+        seen = replace(seen, landing=Landing.MOVED)
     return replace(in_phase(record, phase, cause=None, message=""), state=RecordState.ACCEPTED, verification=seen)
 
 
@@ -142,7 +150,7 @@ def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
         return _while_blind(record, context)
     if pod is None or pod.ended or pod.terminating:
         if surge.phase is SurgePhase.EVICTING:
-            return ended(record, SurgePhase.DONE, now=context.now)
+            return ended(record, SurgePhase.DONE, now=context.now, ready_for=context.policy.eviction.ready_for)
         gone = giving_back(record, Cause.POD_ENDED, "the pod ended or was deleted")
         return ended(gone, SurgePhase.ABANDONED, now=context.now)
     if surge.phase is SurgePhase.GIVING_BACK:
@@ -300,7 +308,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
     record = _with_traits(_with_replacement(record, new), pod, new, workload, context)
     if reason is not None:
         return giving_back(record, *reason)
-    waiting = _why_waiting(surge_of(record), new, workload, context)
+    waiting = _why_waiting(surge_of(record), new, workload, state)
     if waiting is None and new is None:
         seen = replace(record.verification, replacement=None, replacement_uid=None, node=None, ready_at=None)
         record = replace(record, verification=seen)
@@ -486,8 +494,9 @@ def _missed_checked_nodes(record: EvictionRecord, node: str, policy: Policy) -> 
     return policy.steers_by_webhook or (for_load and policy.eviction.only_safe_moves)
 
 
-def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: EvictionContext) -> _Reason | None:
+def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, state: MoveState) -> _Reason | None:
     """Return what the move is waiting for, and the cause to record if it times out."""
+    context = state.context
     wanted = workload.wanted or 0
     eviction = context.policy.eviction
     # Replicas that were added since the start need not be awaited: they would not be Ready without the move either.
@@ -503,7 +512,7 @@ def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: Evi
     # An autoscaler that counts the old pod adds replicas until it is gone, so it goes once a plain eviction would do.
     floor = max(2, eviction.min_ready_replicas)
     hurried = surge.added and wanted > floor and len(context.view.ready_in(workload.ref)) >= floor
-    wait = ready_wait(new, workload, context)
+    wait = SHORT_WAIT if state.waits_briefly else ready_wait(new, workload, context)
     if not hurried and wait > max(0.0, context.now - new.ready_since):
         return Cause.NOT_READY, f"{new.name} has been Ready for less than {wait:.0f} s"
     return None if why is None else (Cause.REFUSED, why)

@@ -24,7 +24,7 @@ from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.rails.two_copies import is_only_busy_with, why_unavailable
 from policies.eviction.slow_starts import time_to_start
 from policies.model.loading import LoadedPolicy
-from policies.surge import state_machine
+from policies.surge import short_wait, state_machine
 from policies.surge.state_machine import EVICTION_API, MoveState, surge_of
 from policies.surge.undo import IdleCheck
 from policies.values.cluster import Workload, WorkloadRef
@@ -189,7 +189,7 @@ class SurgeRunner(Undoer):
 
     # ------------------------------------------------------------------ advance
 
-    def advance(
+    def advance(  # noqa: PLR0913  # all but one by keyword
         self,
         record: EvictionRecord,
         *,
@@ -197,16 +197,20 @@ class SurgeRunner(Undoer):
         troubled: Container[str] = (),
         records: Iterable[EvictionRecord] = (),
         rules: Container[str] | None = None,
+        has_successor: bool = False,
     ) -> EvictionRecord:
         """Advance an unfinished surge as far as currently possible, and return its record.
 
         `troubled` holds the nodes where a replacement would not help. `records` are other evictions, whose replacements
         must not be mistaken for this surge's replacement. The surge is undone if `rules` is given and lacks its rule.
+        `has_successor` means that a plan moves another pod of the workload next, which must wait in full anyway.
         """
         if not record.surging or not self._leads():
             return record
         loaded = self._policy()
         state = replace(self._read(record, troubled=troubled, records=tuple(records)), rules=rules)
+        if not has_successor and self._may_wait_briefly(record, state.context):
+            state = replace(state, waits_briefly=True)
         step = state_machine.next_step(record, state)
         if surge_of(step).phase in _MAY_EVICT and not state.context.cluster.unreadable:
             record, step = self._evict(record, step, state, recheck=recheck, policy_hash=loaded.hash)
@@ -216,6 +220,17 @@ class SurgeRunner(Undoer):
         if not stored.counts:  # abandoned, or its record was closed or deleted meanwhile
             self.give_back(stored, Cause.HALTED, "")
         return stored
+
+    def _may_wait_briefly(self, record: EvictionRecord, context: EvictionContext) -> bool:
+        """Return whether the short wait applies. The ledger is read only if nothing else rules that out."""
+        pod = context.cluster.pods.get(record.pod_uid)
+        if pod is None or not short_wait.can_spare_early(state_machine.candidate_of(record, pod), context):
+            return False
+        try:
+            ledger = self._ledger_store.read_again()
+        except LedgerUnreadable:
+            return False
+        return short_wait.has_good_record(record, replace(context, records=ledger.records))
 
     def _evict(
         self, record: EvictionRecord, step: EvictionRecord, state: MoveState, *, recheck: LastCheck, policy_hash: str
@@ -253,7 +268,8 @@ class SurgeRunner(Undoer):
 
     def _after_answer(self, record: EvictionRecord, answer: EvictionAnswer, state: MoveState) -> EvictionRecord:
         if answer.state is RecordState.ACCEPTED:
-            return state_machine.ended(record, SurgePhase.DONE, now=self._server_time.latest())
+            ready_for = state.context.policy.eviction.ready_for
+            return state_machine.ended(record, SurgePhase.DONE, now=self._server_time.latest(), ready_for=ready_for)
         if answer.kind in _FINAL_REFUSALS:
             return state_machine.giving_back(record, Cause.REFUSED, f"the eviction was refused: {answer}")
         # After a call without a response the phase stays, so that a pod that then ends counts as evicted.

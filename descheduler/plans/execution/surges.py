@@ -101,7 +101,7 @@ class PlanSurges:
     def _advance(self, step: PlanEntry) -> StopReason | None:
         self._cleared.discard(step.uid)
         record = self.open[step] = self._surge_runner.advance(
-            self.open[step], recheck=self._recheck, records=self.open.values()
+            self.open[step], recheck=self._recheck, records=self.open.values(), has_successor=self._has_successor(step)
         )
         surge = surge_of(record)
         if not record.surging:
@@ -112,6 +112,11 @@ class PlanSurges:
             why = StopReason(word=SURGE_FAILED, reason=f"the surge of {step} ended: {surge.message}")
             return why if record.surging else self._failed(step, surge, why)  # cycles retry an undo after the plan
         return None
+
+    def _has_successor(self, step: PlanEntry) -> bool:
+        """Return whether a later step takes another pod of the same workload."""
+        alike = [other.uid for other in self._guard.plan.disruptions if other.workload == step.workload]
+        return alike[-1:] != [step.uid]
 
     def spare(self, steps: tuple[PlanEntry, ...]) -> None:
         """Undo the surges that the plan no longer needs."""

@@ -92,6 +92,10 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
     """
     ref = context.ref(candidate)
     others = tuple(in_flight(ref, context))
+    if others and (early := next(filter(_left_early, _flying(candidate, context)), None)):
+        wait = format_duration(context.policy.eviction.ready_for)
+        message = f"the replacement of {early.pod} of {ref} has not yet been Ready for {wait}"
+        return Refusal(IN_FLIGHT, message, Scope.WORKLOAD)
     if len(others) < context.per_workload or moves_with_siblings(candidate.pod, context):
         return None
     if max_in_flight.is_paced(candidate, context):
@@ -100,6 +104,11 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
         return Refusal(IN_FLIGHT, f"{others[0]}; no more of its pods may move at once", Scope.WORKLOAD)
     most = f", {context.section}.victimsPerWorkload is {context.per_workload}" if len(others) > 1 else ""
     return Refusal(IN_FLIGHT, f"{others[0]}{most}", Scope.WORKLOAD)
+
+
+def _left_early(record: EvictionRecord) -> bool:
+    """Return whether a surge's old pod went before its replacement was confirmed. No other move may join it."""
+    return record.surge is not None and not record.surging and record.verification.landing is Landing.PENDING
 
 
 def _flying(candidate: Candidate, context: EvictionContext) -> list[EvictionRecord]:

@@ -25,7 +25,10 @@ def waits_instead_of_probe(pod: Pod, workload: Workload | None, context: Evictio
 
 
 def ready_wait(pod: Pod, workload: Workload | None, context: EvictionContext) -> float:
-    """Return for how many seconds a surge's replacement must be Ready before the old pod goes."""
+    """Return for how many seconds a surge's replacement must be Ready before the old pod goes.
+
+    This is the full wait, with which estimates must reckon. `policies/surge/short_wait.py` may shorten it.
+    """
     longer = waits_instead_of_probe(pod, workload, context)
     return context.policy.eviction.ready_for * (_WAIT_WITHOUT_PROBE if longer else 1)
 

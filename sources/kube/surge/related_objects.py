@@ -1,9 +1,9 @@
 """Read the objects that a surge depends on, for one pod or workload at a time."""
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Final
 
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord
@@ -20,6 +20,7 @@ from sources.kube.surge.quotas import quota_shortfall
 from sources.kube.workloads import assemble_cluster
 
 _Raw = Mapping[str, Any]
+_MOST_SIBLING_NODES: Final = 3  # each takes a request; arbitrary
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -161,7 +162,18 @@ class MoveReader:
         known = record.verification.replacement_uid
         pods = stores[PODS].values()
         new = (pod.node or pod.nominated_node for pod in pods if pod.uid == known or pod.created_at >= since)
-        yield from (named(listing.NODES, name) for name in sorted({record.node, *filter(None, new)}))
+        nodes = {record.node, *filter(None, new), *_nodes_of_siblings(record, pods)}
+        yield from (named(listing.NODES, name) for name in sorted(nodes))
+
+
+def _nodes_of_siblings(record: EvictionRecord, pods: Iterable[Pod]) -> list[str]:
+    """Return a few nodes of the other Ready replicas. They matter only once the replacement is Ready."""
+    ready = {pod.uid: pod.node for pod in pods if pod.ready and pod.node and not pod.terminating}
+    known = record.verification.replacement_uid
+    if known not in ready:
+        return []
+    nodes = {node for uid, node in ready.items() if uid not in {known, record.pod_uid}}
+    return sorted(nodes)[:_MOST_SIBLING_NODES]
 
 
 def _was_edited(controller: PodController, record: EvictionRecord) -> bool:
