@@ -290,8 +290,8 @@ class Eviction(Section):
     ready_for: Seconds = Field(
         default=DEFAULT_READY_FOR,
         description="How long the new pod must be Ready before its workload loses another pod. A surge's old pod "
-        "waits as long, but only 5 s if it has a readiness probe, other replicas serve, and no earlier replacement "
-        "failed. A value above `30s` turns that shorter wait off.",
+        "waits as long, but only 5 s if it has a readiness probe, `minReadyReplicas` other replicas serve, and no "
+        "earlier replacement failed. A value above `30s` turns that short wait off.",
     )
     consecutive: int = Field(
         default=3,  # one outlier evicts nothing

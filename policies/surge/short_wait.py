@@ -12,8 +12,10 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.rails.max_in_flight import is_paced
+from policies.feasibility.node_filters import tolerated
 from policies.model.eviction import DEFAULT_READY_FOR
 from policies.values.evictions import Candidate, EvictionRecord, Landing
+from policies.values.plans import RULE
 from policies.values.pods import Pod
 from policies.values.surges import NOT_STARTING
 
@@ -32,7 +34,9 @@ def can_spare_early(candidate: Candidate, context: EvictionContext) -> bool:
     if _moves_in_waves(candidate, context):
         return False
     serving = sum(_keeps_serving(pod, context) for pod in context.siblings(candidate) if pod.uid != new.uid)
-    return serving >= max(1, eviction.min_ready_replicas)
+    # If the replacement fails, the workload keeps as many Ready pods as after a plain eviction.
+    floor = context.policy.plan.eviction.min_ready_replicas if candidate.rule == RULE else eviction.min_ready_replicas
+    return serving >= max(1, floor)
 
 
 def has_good_record(record: EvictionRecord, context: EvictionContext) -> bool:
@@ -67,8 +71,12 @@ def _keeps_serving(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod is steadily Ready, and neither it nor its node is on its way out."""
     if not pod.ready or pod.ready_since is None or pod.terminating or pod.detached is not None:
         return False
-    is_steady = context.now - pod.ready_since >= context.policy.eviction.ready_for
-    return is_steady and pod.node in context.cluster.nodes and pod.node not in context.view.unusable
+    node = context.cluster.nodes.get(pod.node or "")
+    if node is None or node.name in context.view.unusable:
+        return False
+    if not tolerated(node.taints, pod.constraints.tolerations):  # such as the taint of a spot notice
+        return False
+    return context.now - pod.ready_since >= context.policy.eviction.ready_for
 
 
 def _overlaps(other: EvictionRecord, began: float, context: EvictionContext) -> bool:

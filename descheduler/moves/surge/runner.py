@@ -189,7 +189,7 @@ class SurgeRunner(Undoer):
 
     # ------------------------------------------------------------------ advance
 
-    def advance(  # noqa: PLR0913  # all but one by keyword
+    def advance(  # all but one by keyword
         self,
         record: EvictionRecord,
         *,

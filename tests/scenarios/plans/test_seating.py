@@ -48,6 +48,31 @@ def test_preset_seats_the_first_case_without_a_gap(cluster, layout):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("layout", ["extender", "webhook"])
+def test_pod_waits_a_quarter_less_than_79_s_for_the_move_of_a_replica(layout):
+    """The replacement takes 10 s to start, and the old pod 30 s to end."""
+    given = case(6, app(3, 0, 1, start=10), app(1, 1, vetoed=True), app(6, 2, vetoed=True))
+
+    found = playing.play(given, layout=layout, churns=False, seed=1)
+
+    assert (found["moves"], found["outright"], found["gap_seconds"]) == (1, 0, 0)
+    assert found["seconds"] <= 0.75 * 79
+
+
+@pytest.mark.slow
+def test_plan_moves_two_replicas_in_turn_although_the_first_ends_at_once():
+    given = case(8, app(2, 0, 0, 1, grace=1), app(1, 1, vetoed=True), app(7, 2, vetoed=True))
+    events = []
+
+    found = playing.play(given, layout="extender", churns=False, seed=1, tell=events.append)
+
+    assert (found["moves"], found["outright"], found["gap_seconds"]) == (2, 0, 0)
+    assert found["seconds"] is not None
+    assert sum("PlanCompleted" in event for event in events) == 1, events
+    assert not [event for event in events if "PlanAborted" in event]
+
+
+@pytest.mark.slow
 def test_preset_empties_a_node_for_a_pod_of_eight_gpus():
     pods = [Size(88_000, 320 * 1024, 8), Size(11_000, 48 * 1024, 1)]
     given = from_trace(Random(1), nodes=[Size(96_000, 384 * 1024, 8)], pods=pods, by_size=True)

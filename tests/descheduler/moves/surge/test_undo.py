@@ -17,7 +17,7 @@ from simulator.kube.writes import Failure
 from sources.kube.api import Forbidden
 from sources.kube.leases import RESERVATIONS
 from tests.descheduler.moves.surge.steps import CHANGES, POD, is_controlled, started, undoer, unready
-from tests.descheduler.site import EXTENDER, OWN
+from tests.descheduler.site import EXTENDER, OWN, policy
 from tests.descheduler.surging import layout, names, pods, single, surge
 from tests.raw import raw_pdb
 
@@ -25,6 +25,7 @@ from tests.raw import raw_pdb
 def landed(replicas=3):
     """Return the site, its process, the names of the pods from before the surge, and that of the Ready replacement."""
     site, process = started(replicas=replicas)
+    site.policy = policy(readyFor="1m", surge={"enabled": True})  # rules out the short wait
     process.run(after=10)
     (new,) = names(site, "n2")
     return site, process, names(site) - {new}, new
