@@ -25,7 +25,6 @@ from tests.raw import raw_pdb
 def landed(replicas=3):
     """Return the site, its process, the names of the pods from before the surge, and that of the Ready replacement."""
     site, process = started(replicas=replicas)
-    site.policy = policy(readyFor="1m", surge={"enabled": True})  # rules out the short wait
     process.run(after=10)
     (new,) = names(site, "n2")
     return site, process, names(site) - {new}, new
@@ -291,6 +290,7 @@ def test_admission_denies_another_annotation():
 
 def test_pod_with_the_mark_of_an_earlier_release_is_given_back():
     site, process, before, _ = landed()
+    site.policy = policy(readyFor="1m", surge={"enabled": True})  # rules out the short wait
     metadata = site.server.find("pods", min(names(site, "n1")))["metadata"]
     labels = {DEPLOYMENT.mark: None, DETACHED: metadata["labels"][DEPLOYMENT.mark]}
     site.edit(
@@ -329,6 +329,7 @@ def test_give_back_that_loses_a_race_for_the_record_still_undoes():
 
 def test_replica_that_was_added_meanwhile_and_has_run_is_no_victim():
     site, process, _, new = landed()
+    site.policy = policy(readyFor="1m", surge={"enabled": True})  # rules out the short wait
     site.place = lambda _: "n3"
     site.edit("deployments", "web", {"spec": {"replicas": 5}})
     process.run(after=5)
