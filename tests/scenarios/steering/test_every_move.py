@@ -86,8 +86,9 @@ class Site(RecommendedShop):
             self.deploy("large", None, uses=0.1, requests=4)
 
     def moved_busy_pod(self):
-        """Return whether the replica on n1 was detached or evicted."""
-        return any((one.workload.name, one.node) == ("api", "n1") for one in self.records())
+        """Return whether the replica on n1 was detached or evicted, except for room that a later plan made on n4."""
+        moves = (one for one in self.records() if (one.rule, one.destination) != ("consolidation", "n4"))
+        return any((one.workload.name, one.node) == ("api", "n1") for one in moves)
 
     def touched(self):
         """Return the apps of the pods that were detached or evicted."""

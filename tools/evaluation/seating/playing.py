@@ -108,6 +108,9 @@ class _Witness:
         self.seated: float | None = None
         self.detached: set[str] = set()
         self.evicted: set[str] = set()
+        self._surging: dict[str, str | None] = {}  # the app of each pod that is detached and not ending, by UID
+        self._replacements: set[str] = set()
+        self._rolled_back: set[str] = set()
         self._clock, self._began = stage.clock, stage.clock.monotonic()
         self._gaps, self._tell = gaps, tell
         stage.server.join(self)
@@ -127,7 +130,21 @@ class _Witness:
             return
         if app_of(raw) == _WAITING and self.seated is None and raw["spec"].get("nodeName"):
             self.seated = self.now
+        self._follow_pod(change)
+
+    def _follow_pod(self, change: StoreChange) -> None:
+        """Note detachments and evictions. A rollback evicts its replacement, which is no move."""
+        raw, uid = change.now, change.now["metadata"]["uid"]
+        self._surging.pop(uid, None)
         if (controller_of(raw) or {}).get("kind") not in {"ReplicaSet", "StatefulSet"}:
-            self.detached.add(meta["uid"])
+            self.detached.add(uid)
+            if change.type != "DELETED" and "deletionTimestamp" not in raw["metadata"]:
+                self._surging[uid] = app_of(raw)
+        has_surge = app_of(raw) in self._surging.values()
+        if change.type == "ADDED" and has_surge:
+            self._replacements.add(uid)
         if any(one["type"] == "DisruptionTarget" for one in raw["status"].get("conditions") or ()):
-            self.evicted.add(meta["uid"])
+            if has_surge and uid in self._replacements - self.detached:
+                self._rolled_back.add(uid)
+            if uid not in self._rolled_back:
+                self.evicted.add(uid)
