@@ -82,7 +82,7 @@ class NotInstalled(click.ClickException):
 
 
 EXPIRED_HINT: Final = "the credentials were rejected and may have expired: log in again"
-MANDATORY_KINDS: Final = ("nodes", "pods")  # any other unreadable kind only makes rails refuse
+MANDATORY_KINDS: Final = ("nodes", "pods")  # any other unreadable kind only makes safety checks refuse
 
 
 def require_listed(unreadable: Mapping[str, str]) -> None:

@@ -6,6 +6,6 @@ may evict. The service lets it do so only while it is the leader. Read `cycle/cy
 * `process/` wires up the service and elects the leader.
 * `cycle/` looks for pods to move. `consolidation/` empties nodes, and `drains/` starts replacements during a drain.
 * `plans/` moves several pods together, by an answer from `solver/`.
-* `moves/` carries out a single move, and `ledger/` keeps its record.
+* `moves/` carries out a single move, and `records/` keeps its record.
 * `reporting/` tells operators what happened.
 """

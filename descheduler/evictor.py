@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any, Final, Protocol
 
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.pod import veto_since_decision
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.pod import veto_since_decision
 from policies.values.drains import HOLD
 from policies.values.evictions import EvictionRecord, RecordState, Refusal
 from policies.values.pods import Phase, Pod
@@ -33,7 +33,9 @@ _OTHER_UID: Final = re.compile(r"\bUID in (the )?precondition", re.IGNORECASE)
 _BACKGROUND: Final = "triggered evacuation"
 # kube-apiserver puts these before a webhook's own text, whatever status code the webhook chose.
 _WEBHOOK: Final = re.compile(r"admission webhook .*denied the request|failed calling webhook", re.IGNORECASE)
-_FENCE: Final = re.compile(r"^.*ValidatingAdmissionPolicy '([^']*bayplan-[^']*)' with binding '[^']*' denied request: ")
+_ADMISSION_POLICY: Final = re.compile(
+    r"^.*ValidatingAdmissionPolicy '([^']*bayplan-[^']*)' with binding '[^']*' denied request: "
+)
 
 # A delayed request may reach the server after it has timed out here; 2 s keeps that within the lease's safety margin.
 CALL_SECONDS: Final = 2.0
@@ -139,7 +141,7 @@ def classify(error: api.ApiError) -> EvictionAnswer:
         return EvictionAnswer(AnswerKind.DENIED, f"{error.status} {error.message}")
     kind = _begun(error) or _of_budget(error) or _of_status(error)
     causes = [cause.message for cause in error.causes if cause.reason == BUDGET_CAUSE and cause.message]
-    text = "; ".join(causes) or _FENCE.sub(r"refused by the fence \1: ", error.message)
+    text = "; ".join(causes) or _ADMISSION_POLICY.sub(r"refused by the fence \1: ", error.message)
     return EvictionAnswer(kind, text, error.retry_after, timed_out=isinstance(error, api.GatewayTimeout))
 
 
@@ -238,7 +240,7 @@ class ApiEvictor:
         if refusal is None:
             return None
         return EvictionAnswer(
-            AnswerKind.NOT_REACHED if refusal.rail == READABLE else AnswerKind.NOT_CALLED, str(refusal)
+            AnswerKind.NOT_REACHED if refusal.check == READABLE else AnswerKind.NOT_CALLED, str(refusal)
         )
 
     def _too_late(self) -> EvictionAnswer | None:

@@ -24,7 +24,7 @@ from policies.values.totals import Totals
 from sources.kube.decode.fields import pod_constraints, unix_seconds_or_none
 from sources.kube.decode.pods import decode_lean_pod, decode_lean_pod_with_constraints, decode_lean_pod_with_protections
 from sources.kube.report.consolidation import decode_consolidation
-from sources.kube.report.slo_limits import TOLERANCES, decode_tolerances
+from sources.kube.report.objective_limits import TOLERANCES, decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_account
 
 type PodDecoder = Callable[[Mapping[str, Any]], Pod]
@@ -224,7 +224,7 @@ class PodAndNodeCache:
 type Records = tuple[EvictionRecord, ...]
 
 
-class LedgerCache:
+class RecordCache:
     """Eviction records by workload. Each workload's tuple is replaced atomically, so readers need no lock."""
 
     def __init__(self) -> None:

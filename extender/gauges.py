@@ -55,7 +55,7 @@ class Gauges(Collector):
             self._plans,
             self._room,
             self._pinned_nodes,
-            self._ledger,
+            self._record_list,
             self._daily_totals,
             self._descheduler,
             self._policy,
@@ -268,12 +268,12 @@ class Gauges(Collector):
             states.add_metric([str(state)], float(state == current))
         return states
 
-    def _ledger(self) -> Iterator[Metric]:
+    def _record_list(self) -> Iterator[Metric]:
         """Export the eviction records and the descheduler's totals.
 
         The extender exports them because a descheduler run may end before Prometheus can scrape it.
         """
-        records = Counter((r.rule, r.state.value, r.verification.landing.value) for r in self._memory.ledger.all())
+        records = Counter((r.rule, r.state.value, r.verification.landing.value) for r in self._memory.records.all())
         evictions = GaugeMetricFamily(
             "bayplan_eviction_records",
             "EvictionRecords by rule, state and outcome (landing).",
@@ -282,7 +282,7 @@ class Gauges(Collector):
         for labels, count in sorted(records.items()):
             evictions.add_metric(labels, count)
         yield evictions
-        yield oldest_open_move(self._memory.ledger.all())
+        yield oldest_open_move(self._memory.records.all())
         totals = CounterMetricFamily(
             "bayplan_descheduler",
             "The descheduler's counters, which also cover CronJob runs. For example, what=refusals and of=pdb "

@@ -19,7 +19,7 @@ from itertools import starmap
 from operator import itemgetter
 from typing import Any, Final, NamedTuple, Protocol
 
-from extender.caches import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache, PodDecoder
+from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache, PodDecoder, RecordCache
 from extender.http.codec import Victims
 from extender.http.packed_calls import filter_packed, score_fullest, score_packed
 from extender.http.packed_names import IndexedNames, NodeTable, Scores
@@ -95,7 +95,7 @@ class HandlerState:
 
     compiled_policies: CompiledPolicyCache
     nodes: NodeScoreSource
-    ledger: LedgerCache
+    records: RecordCache
     waiting_pods: WaitingPods
     clock: Clock
     plans: PlanTracker = field(default_factory=PlanTracker)
@@ -105,8 +105,8 @@ class HandlerState:
     refused_at: Callable[[str], float | None] = lambda _uid: None
     # The nodes where a pod would use room that `plan.keepRoom` keeps for larger pods.
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
-    # Whether a pod's expected load would congest a node.
-    congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
+    # Whether a pod's expected load would overload a node.
+    would_overload: Callable[[Pod, str], bool] = lambda _pod, _node: False
     replicas: ReplicaTracker = field(default_factory=lambda: ReplicaTracker(PodAndNodeCache()))
     siblings: SiblingTracker = field(default_factory=lambda: SiblingTracker(ReplicaTracker(PodAndNodeCache())))
     vetoes: VetoedPods = field(default_factory=VetoedPods)
@@ -196,7 +196,7 @@ class ExtenderHandler:
         elif not decision.passed and Reason.PLACEHOLDERS in decision.refused:
             self._retry_after(pod, _RETRY_AFTER)  # its preemption may find no placeholder
         elif not decision.passed and _waits_for_headroom(pod, decision, view):
-            self._hold(pod, view, asleep=True, congested=False)  # nothing else would wake it after `maxHold`
+            self._hold(pod, view, asleep=True, overloaded=False)  # nothing else would wake it after `maxHold`
         elif decision.exempt is None:
             # The pod no longer waits for us. `awaken` only notes that, and triggers no retry.
             self._state.waiting_pods.awaken(_key(pod))
@@ -347,7 +347,7 @@ class ExtenderHandler:
         state = self._state
         compiled = state.compiled_policies.current
         waiting = state.waiting_pods.of(_key(pod))
-        records = state.ledger.of(owners(pod))
+        records = state.records.of(owners(pod))
         return PlacementView(
             scope=compiled.scope,
             buoyancy=compiled.policy.buoyancy,
@@ -355,14 +355,14 @@ class ExtenderHandler:
             steered=self._steered(records, compiled),
             hold_over=self._hold_left(pod, compiled) <= 0,
             # The last filter call left the pod no node, at least partly because of load.
-            emptied=waiting is not None and waiting.asleep and waiting.congested,
+            emptied=waiting is not None and waiting.asleep and waiting.overloaded,
             plan=plan,
             kept_unbound=state.rollbacks.keep_unbound(pod, now=state.clock.now()),
             kept_room=kept_room,
             preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
             confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),
             reserved=reserved,
-            congests=state.congests,
+            would_overload=state.would_overload,
             nodes=state.node_objects,
             siblings_of=self._siblings_of,
         )
@@ -375,7 +375,7 @@ class ExtenderHandler:
 
     def _replaces_last(self, pod: Pod) -> bool:
         """Return whether the pod's workload has no other replica that stays."""
-        records = self._state.ledger.of(owners(pod))
+        records = self._state.records.of(owners(pod))
         now = self._state.clock.now()
         # The watch may still show a replica that has just been evicted. It must not count as one that stays.
         evicted = {
@@ -425,10 +425,10 @@ class ExtenderHandler:
         now = self._state.clock.monotonic()
         retry_at = now + seconds
         self._state.waiting_pods.refuse(
-            _key(pod), now=now, until=retry_at, asleep=True, wakes=retry_at, congested=False
+            _key(pod), now=now, until=retry_at, asleep=True, wakes=retry_at, overloaded=False
         )
 
-    def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool, congested: bool = True) -> None:
+    def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool, overloaded: bool = True) -> None:
         """Start or renew the hold of a pod that was refused every node.
 
         The pod is retried when the hold ends, or earlier if it no longer has to avoid the source node of an eviction.
@@ -440,7 +440,7 @@ class ExtenderHandler:
         avoidance_left = [evicted_at + avoid_for - self._state.clock.now() for evicted_at in view.steered.values()]
         wakes = min([until, *(now + seconds for seconds in avoidance_left)])
         self._state.waiting_pods.refuse(
-            _key(pod), now=now, until=until, asleep=asleep, wakes=wakes, congested=congested
+            _key(pod), now=now, until=until, asleep=asleep, wakes=wakes, overloaded=overloaded
         )
 
     def _retry_if_node_recovered(self, decision: FilterDecision) -> None:
@@ -448,16 +448,16 @@ class ExtenderHandler:
 
         The pod was not yet recorded as waiting at that moment, so the recovery itself did not trigger a retry.
         """
-        congested = self._state.nodes.ratings.below
-        if any(name not in congested for name in decision.refused[Reason.BUOYANCY]):
+        overloaded = self._state.nodes.ratings.below
+        if any(name not in overloaded for name in decision.refused[Reason.BUOYANCY]):
             self._state.nudged.set()
 
 
 def _waits_for_headroom(pod: Pod, decision: FilterDecision, view: PlacementView) -> bool:
-    """Return whether the pod is a plan's replacement that is still kept off a node that it would congest."""
+    """Return whether the pod is a plan's replacement that is still kept off a node that it would overload."""
     if view.plan is None or not view.plan.is_replacement or view.hold_over:
         return False
-    return any(view.congests(pod, name) for name in decision.refused.get(Reason.PLANNED, ()))
+    return any(view.would_overload(pod, name) for name in decision.refused.get(Reason.PLANNED, ()))
 
 
 def _log_decision(pod: Pod, decision: FilterDecision, *, asked: int) -> None:

@@ -7,8 +7,8 @@ from typing import Any, Final
 from extender.caches import (
     CompiledPolicy,
     CompiledPolicyCache,
-    LedgerCache,
     PodAndNodeCache,
+    RecordCache,
     ReportTotals,
     decode_report,
 )
@@ -49,7 +49,7 @@ class ReplicaState:
     scores: NodeScoreCache
     plans: PlanTracker
     nudged: threading.Event
-    ledger: LedgerCache = field(default_factory=LedgerCache)
+    records: RecordCache = field(default_factory=RecordCache)
     reports: ReportTotals = field(default_factory=ReportTotals)
     waiting_pods: WaitingPods = field(default_factory=WaitingPods)
     vetoes: VetoedPods = field(default_factory=VetoedPods)
@@ -159,9 +159,9 @@ class WatchDispatcher:
     def _record(self, before: EvictionRecord | None, after: EvictionRecord | None) -> None:
         self.memory.rollbacks.heard(before, after, now=self.clock.now())
         if after is not None:
-            self.memory.ledger.put(after)
+            self.memory.records.put(after)
             self.memory.reservations.put(after, now=self.clock.now())
         elif before is not None:
-            self.memory.ledger.remove(before.name)
+            self.memory.records.remove(before.name)
             self.memory.reservations.remove(before.name)
         self.memory.nudged.set()  # a steering may have been withdrawn

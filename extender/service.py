@@ -214,8 +214,10 @@ class ExtenderService:
                 compiled_policies=memory.compiled_policies,
                 nodes=memory.scores,
                 node_objects=memory.cache.nodes,
-                congests=lambda pod, node: memory.scores.congests(pod, node, records=memory.ledger.of(owners(pod))),
-                ledger=memory.ledger,
+                would_overload=lambda pod, node: memory.scores.would_overload(
+                    pod, node, records=memory.records.of(owners(pod))
+                ),
+                records=memory.records,
                 waiting_pods=memory.waiting_pods,
                 plans=memory.plans,
                 clock=self._clock,

@@ -60,7 +60,7 @@ class Machine:
 
 @dataclass(frozen=True, slots=True)
 class NodeDemand:
-    """Demand on a node as fractions of its capacity; above 1 it is oversubscribed."""
+    """Demand on a node as fractions of its capacity; above 1 it is saturated."""
 
     cpu: float = 0.0
     cache: float = 0.0

@@ -3,7 +3,8 @@
 No PromQL is evaluated. A query is recognized by its text in the policy and answered with the simulated metric of the
 same name, such as `cpu.node`. This way any policy's queries work, and the real code handles ages, gaps and staleness.
 A policy that measures the CPU by schedstat, as `paper` does, is told what pods want instead of what they get.
-Every SLO query returns per-pod latency. So does every percentile of Istio's histogram, the only one that is simulated.
+Every objective query returns per-pod latency. So does every percentile of Istio's histogram, the only one that is
+simulated.
 """
 
 import re
@@ -48,8 +49,10 @@ from simulator.samples import running as running  # noqa: PLC0414  # the same
 from simulator.workers import InProcessWorker, Respond, received_policy
 from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
-from sources.recordings.objectives import RecordedGoalReader
+from sources.recordings.objectives import RecordedObjectiveReader
 from sources.runtime import Clock
+from sources.signals.objectives.known_histograms import ISTIO_METRIC
+from sources.signals.objectives.latency_queries import RANGE_LABEL, title_of
 from sources.signals.prometheus.calm_nodes import ScreeningReader
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.promql.screening_queries import lighter_form, screened_signal
@@ -66,8 +69,6 @@ from sources.signals.queries import (
 from sources.signals.reader import InventoryProvider
 from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator
-from sources.signals.slo.known_histograms import ISTIO_METRIC
-from sources.signals.slo.latency_queries import RANGE_LABEL, title_of
 
 LATENCY: Final = "latency"
 _WAITS: Final = f"{CPU}.waits"
@@ -491,7 +492,7 @@ def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvi
     source = SimulatedPrometheus(policy, scraper)
     reader = ScreeningReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
     if scraper.replayed is not None:
-        reader.goal_reader = RecordedGoalReader(policy, scraper.replayed.evaluate)
+        reader.objective_reader = RecordedObjectiveReader(policy, scraper.replayed.evaluate)
     return reader
 
 
@@ -507,7 +508,7 @@ def extender_reader(
 
 
 class InProcessSlacks:
-    """Computes SLO slack with the extender's real code, but in this process instead of a child process."""
+    """Computes objective slack with the extender's real code, but in this process instead of a child process."""
 
     def __init__(
         self,

@@ -212,7 +212,7 @@ class SimulatedDescheduler:
         self._every(_RENEW_INTERVAL, "slot", plans.slot.renew)
         self._every(_PREPARE_INTERVAL, "plans", plans.prepare)
         self._every(_TRIGGER_INTERVAL, "triggers", plans.triggers.look)
-        self.process.handover.look()
+        self.process.node_closer.look()
         if holds is not None:
             holds.look()
         if self.process.removal is not None:

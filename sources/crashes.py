@@ -86,7 +86,7 @@ def is_outage(exception: BaseException) -> bool:
     class_names = {f"{base.__module__}.{base.__name__}" for base in type(exception).__mro__}
     if class_names & _OUTAGES:
         return True
-    # `LedgerUnreadable`, for example, is raised from the API's error.
+    # `RecordsUnreadable`, for example, is raised from the API's error.
     return exception.__cause__ is not None and is_outage(exception.__cause__)
 
 

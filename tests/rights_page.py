@@ -58,7 +58,7 @@ def explained(account):
     return {name for listed in lists for name in _quoted(listed)}
 
 
-def is_fenced(objects, account, verb, resource):
+def is_restricted(objects, account, verb, resource):
     """Return whether an admission policy among the objects judges a write, and is bound to deny."""
     policies = {raw["metadata"]["name"]: raw["spec"] for raw in objects if raw["kind"] == "ValidatingAdmissionPolicy"}
 

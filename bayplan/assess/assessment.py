@@ -22,10 +22,10 @@ from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import NodeRequests, sample_workloads, sum_requests
 from bayplan.assess.workloads import WorkloadRow, WorkloadTable, with_objectives
 from bayplan.options import DEFAULT_NAMESPACE
-from bayplan.plan.consolidation import pins_by_rail
+from bayplan.plan.consolidation import pins_by_check
 from bayplan.policy.choice import ChosenPolicy, Origin, default_choice
 from bayplan.terminal import Task, progress
-from policies.eviction.rails.work_in_progress import find_workers
+from policies.eviction.checks.work_in_progress import find_workers
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import DEFAULT_PRESET
@@ -55,7 +55,7 @@ class Assessment:
     `by_signals` says that consolidation went by the load that a policy's own signals gave, and not by `use`.
     `has_bayplan` says that Bayplan runs in the cluster, so the measured use may include the effect of its moves.
     `services` are the workloads that have a latency objective.
-    `other_obstacles` ends the message of the pin that is shown for a rail, if its advice is not enough.
+    `other_obstacles` ends the message of the pin that is shown for a safety check, if its advice is not enough.
     """
 
     at: float
@@ -234,10 +234,10 @@ class _Assessor:
 
     def _describe_other_obstacles(self, fewer: Consolidation) -> dict[str, str]:
         endings = {}
-        for rail, pins in pins_by_rail(fewer).items():
+        for check, pins in pins_by_check(fewer).items():
             _, shown, _ = pins[0]
             if pod := self._cluster.pods.get(shown.uid):
-                endings[rail] = self._verdicts.describe_other_obstacles(pod, rail, in_plans=True)
+                endings[check] = self._verdicts.describe_other_obstacles(pod, check, in_plans=True)
         return endings
 
     def _has_bayplan(self) -> bool:

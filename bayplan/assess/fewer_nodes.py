@@ -18,8 +18,8 @@ from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.policy.choice import ChosenPolicy
 from descheduler.consolidation.dry_run import consolidate_snapshot
 from policies.consolidation.immovable import goes_with_node
+from policies.eviction.checks.order import under_plan
 from policies.eviction.context import preview_context
-from policies.eviction.rails.order import under_plan
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.consolidation import Consolidation

@@ -125,7 +125,7 @@ def _hot_and_some(columns: Indices, shares: Floats) -> list[int]:
 def _history(
     present: PresentCluster, nodes: list[str], pods: list[PodUse], shares: Floats, *, start: int, step: float
 ) -> ClusterHistory:
-    """Return the fast model's input. A pod that is gone has the requests and the rails of a living sibling.
+    """Return the fast model's input. A pod that is gone has the requests and the safety checks of a living sibling.
 
     In the model every pod exists all the time, so a pod and its replacement would both take room. Each node therefore
     gets as much more room as its pods request together beyond the most that they ever requested at once.

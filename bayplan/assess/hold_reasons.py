@@ -2,17 +2,17 @@
 
 from typing import Final
 
+from policies.eviction.checks.checkpoints import keeps_checkpoints, why_job_stays
+from policies.eviction.checks.evicts_first import EVICTS_FIRST
+from policies.eviction.checks.no_probe import find_sign
+from policies.eviction.checks.order import CHECK_NAMED
+from policies.eviction.checks.pod import JOB, SCOPE
+from policies.eviction.checks.stateful import find_second_writer, is_single
+from policies.eviction.checks.storage import LOCAL_STORAGE
+from policies.eviction.checks.surge import is_single_worker, runs_alone
+from policies.eviction.checks.two_copies import pod_objections
+from policies.eviction.checks.workload import READY_FLOOR, REVISION, ROLLOUT, TEMPLATE
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.checkpoints import keeps_checkpoints, why_job_stays
-from policies.eviction.rails.evicts_first import EVICTS_FIRST
-from policies.eviction.rails.no_probe import find_sign
-from policies.eviction.rails.order import RAIL_NAMED
-from policies.eviction.rails.pod import JOB, SCOPE
-from policies.eviction.rails.stateful import find_second_writer, is_single
-from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.surge import is_single_worker, runs_alone
-from policies.eviction.rails.two_copies import pod_objections
-from policies.eviction.rails.workload import READY_FLOOR, REVISION, ROLLOUT, TEMPLATE
 from policies.rules.registry import typical_candidate
 from policies.scope import opts_out
 from policies.values.cluster import Workload
@@ -42,26 +42,26 @@ _PROTECTS: Final = {
 }
 
 
-def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:  # noqa: PLR0911  # one for each rail
-    """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
-    rail = refusal.rail
+def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:  # noqa: PLR0911  # one for each check
+    """Return why a check holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
+    check = refusal.check
     if refusal is UNSERVED or refusal is ON_FARGATE:
         return _UNMOVED[refusal]
-    if rail == READY_FLOOR:
+    if check == READY_FLOOR:
         return _describe_few_replicas(refusal.no_surge, pod, context)
-    if rail == LOCAL_STORAGE and (pod.data_store or _keeps_host_path(pod, context)):
+    if check == LOCAL_STORAGE and (pod.data_store or _keeps_host_path(pod, context)):
         return "a data store's local volumes" if pod.data_store else "host paths", None
-    if rail == LOCAL_STORAGE:  # a path in the policy would apply to all pods
+    if check == LOCAL_STORAGE:  # a path in the policy would apply to all pods
         return _VOLUMES
-    if rail == SCOPE and context.scope.only_scheduler_differs(pod):
+    if check == SCOPE and context.scope.only_scheduler_differs(pod):
         return _describe_unsteered(pod, context)
-    if rail == JOB and context.policy.plan.wait_for_jobs:
+    if check == JOB and context.policy.plan.wait_for_jobs:
         return _describe_job(pod, context)
-    known = RAIL_NAMED[rail]
+    known = CHECK_NAMED[check]
     remedy = known.remedy.format(section=context.section).replace("`", "")
-    if rail == EVICTS_FIRST and _has_few_replicas(pod, context):  # the same cause as for `ready-floor`
+    if check == EVICTS_FIRST and _has_few_replicas(pod, context):  # the same cause as for `ready-floor`
         return _describe_few_replicas(refusal.no_surge, pod, context)[0], remedy
-    return known.protects or _PROTECTS.get(rail, f"the safety check {rail}"), remedy or None
+    return known.protects or _PROTECTS.get(check, f"the safety check {check}"), remedy or None
 
 
 def _has_few_replicas(pod: Pod, context: EvictionContext) -> bool:

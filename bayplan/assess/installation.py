@@ -7,8 +7,8 @@ from typing import Final
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.overload import Overload
 from bayplan.cluster.signals import NoExtenderError, read_measurements
+from bayplan.objectives.probes import read_services
 from bayplan.policy.choice import ChosenPolicy
-from bayplan.slo.probes import read_services
 from bayplan.status.reading import StatusReader
 from policies.model.policy import Policy
 from policies.values.resources import CPU

@@ -15,13 +15,13 @@ from bayplan.assess.releases import Release, find_releases
 from bayplan.assess.ways_out import OVERRIDABLE, WayOut, find_dead_end, find_way_out, or_by_namespace
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.consolidation.immovable import goes_with_node
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.node_traffic import NODE_TRAFFIC
+from policies.eviction.checks.order import NEEDS_SURGE, Trait, checks_with, under_plan
+from policies.eviction.checks.storage import LOCAL_STORAGE
+from policies.eviction.checks.versions import FLOATING_TAG
+from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.node_traffic import NODE_TRAFFIC
-from policies.eviction.rails.order import NEEDS_SURGE, Trait, rails_with, under_plan
-from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.versions import FLOATING_TAG
-from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.remedies import with_namespaces_opted_in
 from policies.explain.evaluation import lasting_refusals
 from policies.model.policy import Policy
@@ -41,7 +41,7 @@ class ProtectedPods:
     `remedy` lets all of them move. It is None if no known change does.
     """
 
-    rail: str
+    rail: str  # the safety check, under its key in JSON
     reason: str
     pods: int
     example: str
@@ -92,11 +92,11 @@ class PodVerdicts:
     def _find_way_out(self, pod: Pod) -> WayOut:
         """Trying changes takes time, so replicas that are held alike share the answer."""
         refusals = [*self.refusals(pod)]
-        causes = tuple((refusal.rail, refusal is hold_reasons.ON_FARGATE) for refusal in refusals)
+        causes = tuple((refusal.check, refusal is hold_reasons.ON_FARGATE) for refusal in refusals)
         key = (pod.owner or pod.uid, pod.claims, pod.node_volumes, tuple(pod.annotations.items()), causes)
         if key not in self._ways_out:
             way_out = find_way_out(pod, refusals, self.context)
-            is_only_busy = [refusal.rail for refusal in refusals] == [WORK_IN_PROGRESS]
+            is_only_busy = [refusal.check for refusal in refusals] == [WORK_IN_PROGRESS]
             if is_only_busy and not any(self.refusals(pod, self._with_all_namespaces)):
                 way_out = or_by_namespace(way_out, pod.namespace)
             self._ways_out[key] = way_out
@@ -126,9 +126,9 @@ class PodVerdicts:
         held = []
         for uid, refusal in self.first_refusals.items():
             pod = self.context.cluster.pods[uid]
-            if refusal is None or refusal.rail in rails_with(Trait.PART_OF_NODE):
+            if refusal is None or refusal.check in checks_with(Trait.PART_OF_NODE):
                 continue
-            if not (refusal.rail == READABLE and goes_with_node(pod)):  # that rail is asked before the pod's kind
+            if not (refusal.check == READABLE and goes_with_node(pod)):  # that check is asked before the pod's kind
                 held.append((pod, refusal))
         return held
 
@@ -137,19 +137,19 @@ class PodVerdicts:
         """What it takes to let each held pod move, by UID."""
         return {pod.uid: self._find_way_out(pod) for pod, _ in self.held}
 
-    def describe_other_obstacles(self, pod: Pod, rail: str, *, in_plans: bool = False) -> str:
-        """Return an ending for the message of a rail that advises an override, if the override is not enough."""
-        if rail not in _ADVISE_AN_OVERRIDE:
+    def describe_other_obstacles(self, pod: Pod, check: str, *, in_plans: bool = False) -> str:
+        """Return an ending for the message of a check that advises an override, if the override is not enough."""
+        if check not in _ADVISE_AN_OVERRIDE:
             return ""
         context = under_plan(self.context) if in_plans else self.context
-        if in_plans and (dead_end := find_dead_end(pod, context)) and dead_end.rail not in OVERRIDABLE:
+        if in_plans and (dead_end := find_dead_end(pod, context)) and dead_end.check not in OVERRIDABLE:
             return ""  # the pin names that refusal in place of the override
         way_out = self.ways_out.get(pod.uid)
         if way_out is None or way_out.remedy is None or in_plans:
-            refusals = (refusal for refusal in self.refusals(pod, context) if refusal.rail not in {rail, NEEDS_SURGE})
+            refusals = (refusal for refusal in self.refusals(pod, context) if refusal.check not in {check, NEEDS_SURGE})
             others = [hold_reasons.describe_hold(refusal, pod, context)[0] for refusal in refusals]
         else:  # the override may lift other refusals too
-            others = [step.reason for step in way_out.steps if step.refusal.rail != rail]
+            others = [step.reason for step in way_out.steps if step.refusal.check != check]
         return f"; it is also kept by {', and by '.join(dict.fromkeys(others))}" if others else ""
 
     def count(self) -> Mobility:
@@ -157,15 +157,15 @@ class PodVerdicts:
         names: dict[tuple[str, str, str | None], list[str]] = defaultdict(list)
         for pod, refusal in self.held:
             way_out = self.ways_out[pod.uid]
-            names[refusal.rail, way_out.reason, way_out.remedy].append(str(pod))
+            names[refusal.check, way_out.reason, way_out.remedy].append(str(pod))
         groups = [
             ProtectedPods(
-                rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods))
+                rail=check, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods))
             )
-            for (rail, reason, remedy), pods in names.items()
+            for (check, reason, remedy), pods in names.items()
         ]
         groups.sort(key=lambda group: (-group.pods, group.remedy is None, group.reason))
-        with_volumes = [pod for pod, refusal in self.held if refusal.rail == LOCAL_STORAGE]
+        with_volumes = [pod for pod, refusal in self.held if refusal.check == LOCAL_STORAGE]
         releases = find_releases([pod for pod in with_volumes if not self._refusal_by_layout(pod)], self.context)
         movable = len(self.movable)
         return Mobility(pods=movable + len(self.held), movable=movable, holds=tuple(groups), releases=tuple(releases))

@@ -6,13 +6,13 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from bayplan.assess.inputs import AssessInputs
-from bayplan.slo.autoscalers import hpa_finder
-from bayplan.slo.probes import ObjectiveProbes, probe_objectives
+from bayplan.objectives.autoscalers import hpa_finder
+from bayplan.objectives.probes import ObjectiveProbes, probe_objectives
 from policies.explain.higher_request import HigherRequest, advise_requests
 from policies.model.policy import Policy, with_prometheus, with_rate_windows
+from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.rules.analysis import analyse_signals, lasting_misses, with_pod_use
-from policies.rules.slo.cpu_wait import limited_misses
-from policies.slo.latency_objectives import Goals
+from policies.rules.objectives.cpu_wait import limited_misses
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU
 from sources.signals.past_use import PrometheusUse
@@ -67,20 +67,22 @@ def list_services(inputs: AssessInputs, policy: Policy) -> list[ServiceRow]:
         if row["measured"] is None and row["pods"]:
             row["problem"] = row["problem"] or probes.lost or unasked
         request = advice[name].as_json(find_hpa(name, advice[name].kind)) if name in advice else None
-        rows.append(ServiceRow(**row, kind=probes.goals[name].kind, request=request))
+        rows.append(ServiceRow(**row, kind=probes.workload_objectives[name].kind, request=request))
     return sorted(rows, key=lambda row: (not row.request, not row.missing, bool(row.measured)))
 
 
 def _read_advice(probes: ObjectiveProbes, cluster: Cluster, source: QuerySource) -> dict[str, HigherRequest]:
     """Read the last minutes of the services that miss now, as the descheduler would."""
     policy = probes.policy
-    goals = {name: probes.goals[name] for name, measurement in probes.here.items() if measurement.missing}
-    if not goals or policy.signals.source != "prometheus" or CPU not in policy.signals.resources:
+    workload_objectives = {
+        name: probes.workload_objectives[name] for name, measurement in probes.here.items() if measurement.missing
+    }
+    if not workload_objectives or policy.signals.source != "prometheus" or CPU not in policy.signals.resources:
         return {}
-    nodes = {pod.node for goal in goals.values() for pod in goal.pods.values()}
+    nodes = {pod.node for objective in workload_objectives.values() for pod in objective.pods.values()}
     part = replace(cluster, nodes={name: node for name, node in cluster.nodes.items() if name in nodes})
-    pods = {name for goal in goals.values() for name in goal.pods}
-    with closing(_open_reader(policy, part, source, goals=goals, pods=pods)) as reader:
+    pods = {name for objective in workload_objectives.values() for name in objective.pods}
+    with closing(_open_reader(policy, part, source, workload_objectives=workload_objectives, pods=pods)) as reader:
         history = reader.history(cluster.now, span=policy.history_span)
         policy = with_rate_windows(policy, history.rate_windows)
         seen = analyse_signals(part, history, records=(), policy=policy)
@@ -95,8 +97,13 @@ def _read_advice(probes: ObjectiveProbes, cluster: Cluster, source: QuerySource)
 
 
 def _open_reader(
-    policy: Policy, cluster: Cluster, source: QuerySource, *, goals: Goals, pods: Collection[str]
+    policy: Policy,
+    cluster: Cluster,
+    source: QuerySource,
+    *,
+    workload_objectives: WorkloadObjectives,
+    pods: Collection[str],
 ) -> PrometheusReader:
-    inventory = Inventory(nodes=cluster.nodes, pods=pods, goals=goals)
+    inventory = Inventory(nodes=cluster.nodes, pods=pods, workload_objectives=workload_objectives)
     runner = NarrowedQueryRunner(policy, inventory, residents=pods, replicas=pods)
     return PrometheusReader(policy, source, lambda: inventory, asker=runner)

@@ -29,15 +29,15 @@ class _Rewording:
 
     def _of_pin(self, pin: Pin) -> Pin:
         pod = self._context.cluster.pods.get(pin.uid)
-        if pod is None or pin.rail not in OVERRIDABLE:
+        if pod is None or pin.check not in OVERRIDABLE:
             return pin
         # Trying changes takes time, so replicas that are alike share the answer.
         likeness = (pod.owner or pod.uid, pod.claims, pod.node_volumes, tuple(pod.annotations.items()))
         if likeness in self._can_be_freed:
             return pin
         dead_end = find_dead_end(pod, self._context)
-        if dead_end is None or dead_end.rail in OVERRIDABLE:
+        if dead_end is None or dead_end.check in OVERRIDABLE:
             self._can_be_freed.add(likeness)
             return pin
-        reason, _ = describe_hold(Refusal(pin.rail, pin.message), pod, self._context)
+        reason, _ = describe_hold(Refusal(pin.check, pin.message), pod, self._context)
         return replace(pin, message=f"kept by {reason}, and no override would free it: {dead_end.message}")

@@ -6,9 +6,9 @@ from typing import Final
 
 from bayplan.assess.mobility import PodVerdicts
 from bayplan.assess.releases import with_released
+from policies.eviction.checks.order import Trait, checks_with
+from policies.eviction.checks.storage import LOCAL_STORAGE, kept_volumes
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import Trait, rails_with
-from policies.eviction.rails.storage import LOCAL_STORAGE, kept_volumes
 from policies.rules.registry import typical_candidate
 from policies.values.evictions import Candidate
 
@@ -57,14 +57,16 @@ def propose_settings(verdicts: PodVerdicts) -> Proposals:
 
 
 class _Trial:
-    """Asks all rails once about each held pod, and then only about its volumes for each choice of settings."""
+    """Asks all safety checks once about each held pod, and then only about its volumes for each choice of settings."""
 
     def __init__(self, verdicts: PodVerdicts) -> None:
         self._context = context = verdicts.context
         released = replace(context, policy=with_released(context.policy, ["all"]))
-        rails = {LOCAL_STORAGE, *rails_with(Trait.LIFTED_BY_SURGE)}
+        checks = {LOCAL_STORAGE, *checks_with(Trait.LIFTED_BY_SURGE)}
         pods = [
-            pod for pod, refusal in verdicts.held if refusal.rail in rails and not any(verdicts.refusals(pod, released))
+            pod
+            for pod, refusal in verdicts.held
+            if refusal.check in checks and not any(verdicts.refusals(pod, released))
         ]
         self.candidates = [typical_candidate(pod, context) for pod in pods]
 

@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from policies.eviction.checks.storage import kept_volumes
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.storage import kept_volumes
 from policies.explain.evaluation import lasting_refusals
 from policies.model.policy import Policy
 from policies.rules.registry import typical_candidate
@@ -29,12 +29,12 @@ class Release:
 
 
 def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Release]:
-    """Yield each switch that frees some of these pods from every rail, and both if they free more than either."""
+    """Yield each switch that frees some of these pods from every check, and both if they free more than either."""
     candidates = [typical_candidate(pod, context) for pod in held]
     most = 0
     for settings in CHOICES:
         changed = replace(context, policy=with_released(context.policy, settings))
-        # Asking all rails is slow, and needless for a pod that still has volumes to lose.
+        # Asking all safety checks is slow, and needless for a pod that still has volumes to lose.
         without_volumes = [candidate.pod for candidate in candidates if not kept_volumes(candidate, changed)]
         freed = [pod for pod in without_volumes if next(lasting_refusals(pod, changed), None) is None]
         if len(freed) > (most if len(settings) > 1 else 0):

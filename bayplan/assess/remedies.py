@@ -3,8 +3,8 @@
 import re
 from typing import Final
 
+from policies.eviction.checks import storage
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import storage
 from policies.rules.registry import typical_candidate
 from policies.values.pods import Pod, has_lasting_volume
 

@@ -14,7 +14,7 @@ from bayplan.assess.overload import nodes_ever_overloaded
 from bayplan.assess.workloads import Method, WorkloadRow
 from policies.consolidation.pins import UNMEASURED
 from policies.drains.preview import Outcome
-from policies.eviction.rails.cluster import READABLE
+from policies.eviction.checks.cluster import READABLE
 from policies.totals.wording import in_words
 from policies.values.consolidation import Consolidation, StayReason
 from policies.values.formatting import format_count, format_number, format_share, name_some
@@ -148,10 +148,10 @@ def _cost(assessment: Assessment) -> Statement:
 
 
 def _what_may_hide_savings(fewer: Consolidation, assessment: Assessment) -> str | None:
-    rails = {pin.rail for stay in fewer.stays.values() for pin in stay.pins}
-    if READABLE in rails:
+    checks = {pin.check for stay in fewer.stays.values() for pin in stay.pins}
+    if READABLE in checks:
         return "some kinds of objects could not be read"
-    if UNMEASURED in rails:
+    if UNMEASURED in checks:
         return "some pods request nothing, and their use was not measured"
     if assessment.unmeasured and any(stay.reason is StayReason.HEADROOM for stay in fewer.stays.values()):
         return f"the use of {format_count(assessment.unmeasured, 'node')} was not measured"

@@ -11,16 +11,16 @@ from typing import Final
 from bayplan.assess.hold_reasons import FEW_REPLICAS, SINGLE_WORKER, describe_hold, must_share_volume
 from bayplan.assess.remedies import seems_to_keep_data
 from policies.consolidation.last_pods import release_volumes
+from policies.eviction.checks.evicts_first import EVICTS_FIRST
+from policies.eviction.checks.limits import PDB
+from policies.eviction.checks.order import Trait, checks_with
+from policies.eviction.checks.pod import JOB, VETOES
+from policies.eviction.checks.stateful import is_single
+from policies.eviction.checks.storage import LOCAL_STORAGE
+from policies.eviction.checks.surge import find_obstacle, is_single_worker
+from policies.eviction.checks.two_copies import Copies, check_copies
+from policies.eviction.checks.workload import READY_FLOOR
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.evicts_first import EVICTS_FIRST
-from policies.eviction.rails.limits import PDB
-from policies.eviction.rails.order import Trait, rails_with
-from policies.eviction.rails.pod import JOB, VETOES
-from policies.eviction.rails.stateful import is_single
-from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.surge import find_obstacle, is_single_worker
-from policies.eviction.rails.two_copies import Copies, check_copies
-from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.remedies import (
     IF_TWO_MAY_RUN,
     LIFTED_BY_OPT_IN,
@@ -35,7 +35,7 @@ from policies.values.evictions import ObstacleKind, Refusal
 from policies.values.pods import MOVE_FOR_LOAD, SAFE_VOLUMES, Pod
 from policies.values.surges import SURGE
 
-# The messages of these rails name an annotation that overrides them.
+# The messages of these safety checks name an annotation that overrides them.
 OVERRIDABLE: Final = LIFTED_BY_OPT_IN | {LOCAL_STORAGE}
 _ENABLE_SURGE: Final = "set eviction.surge.enabled: true"
 _SHARE_VOLUME: Final = f'if two copies may share it, annotate with {SURGE}: "true"'
@@ -90,16 +90,16 @@ def find_way_out(pod: Pod, refusals: Sequence[Refusal], context: EvictionContext
     for refusal in refusals:
         if _is_about_downtime(refusal):
             continue
-        step = _lift(refusal, pod, context, rails={refusal.rail for refusal in refusals})
+        step = _lift(refusal, pod, context, checks={refusal.check for refusal in refusals})
         steps.append(step)
         if step.for_group is None:
             return WayOut(tuple(steps))
-        if refusal.rail in LIFTED_BY_OPT_IN:
+        if refusal.check in LIFTED_BY_OPT_IN:
             changed = opted_in(changed)
-        elif refusal.rail == LOCAL_STORAGE:
+        elif refusal.check == LOCAL_STORAGE:
             changed = _with_released_volumes(changed)
-    # The changes so far may let the pod surge, so the rails are asked again. A Job has no replicas to keep Ready.
-    is_job = any(refusal.rail == JOB for refusal in refusals)
+    # The changes so far may let the pod surge, so the checks are asked again. A Job has no replicas to keep Ready.
+    is_job = any(refusal.check == JOB for refusal in refusals)
     if not is_job and any(map(_is_about_downtime, refusals)):
         steps += _avoid_downtime(changed, context, is_only_cause=not steps)
     return WayOut(tuple(steps))
@@ -123,33 +123,33 @@ def find_dead_end(pod: Pod, context: EvictionContext) -> Refusal | None:
 
 
 def _is_about_downtime(refusal: Refusal) -> bool:
-    return refusal.rail in rails_with(Trait.LIFTED_BY_SURGE)
+    return refusal.check in checks_with(Trait.LIFTED_BY_SURGE)
 
 
-def _lift(refusal: Refusal, pod: Pod, context: EvictionContext, *, rails: Container[str] = ()) -> _Step:
-    """Return the step that lifts a refusal without a surge. `rails` are all that refuse the pod."""
+def _lift(refusal: Refusal, pod: Pod, context: EvictionContext, *, checks: Container[str] = ()) -> _Step:
+    """Return the step that lifts a refusal without a surge. `checks` are all that refuse the pod."""
     reason, remedy = describe_hold(refusal, pod, context)
     unliftable = _Step(refusal=refusal, reason=reason)
     ref = context.cluster.workload_of.get(pod.uid)
     if remedy is None or ref is None:
         return unliftable
     change: str | None = remedy
-    if refusal.rail in LIFTED_BY_OPT_IN:
-        change = _opt_in_change(pod, context, rails)
+    if refusal.check in LIFTED_BY_OPT_IN:
+        change = _opt_in_change(pod, context, checks)
         if change is None:
             return unliftable
-    elif refusal.rail == LOCAL_STORAGE:
-        if any(left.rail == LOCAL_STORAGE for left in lasting_refusals(_with_released_volumes(pod), context)):
+    elif refusal.check == LOCAL_STORAGE:
+        if any(left.check == LOCAL_STORAGE for left in lasting_refusals(_with_released_volumes(pod), context)):
             return unliftable
         change = None if seems_to_keep_data(pod, context) else release_volumes(pod, ref)
-    elif refusal.rail in {VETOES, JOB}:  # somebody chose the annotation, and a Job would move only for a waiting pod
+    elif refusal.check in {VETOES, JOB}:  # somebody chose the annotation, and a Job would move only for a waiting pod
         change = None
     return _Step(refusal=refusal, reason=reason, for_group=remedy, for_workload=change)
 
 
-def _opt_in_change(pod: Pod, context: EvictionContext, rails: Container[str] = ()) -> str | None:
+def _opt_in_change(pod: Pod, context: EvictionContext, checks: Container[str] = ()) -> str | None:
     command = opt_in_command(pod, context.cluster)
-    return command and f"{condition_to_move(pod, rails, context)}, run `{command}`"
+    return command and f"{condition_to_move(pod, checks, context)}, run `{command}`"
 
 
 def _with_released_volumes(pod: Pod) -> Pod:
@@ -168,7 +168,7 @@ def _avoid_downtime(pod: Pod, context: EvictionContext, *, is_only_cause: bool) 
         return []
     if steps := _steps_to_surge(refusals[0], pod, context, is_only_cause=is_only_cause):
         return steps
-    budget = next((refusal for refusal in refusals if refusal.rail == PDB), None)
+    budget = next((refusal for refusal in refusals if refusal.check == PDB), None)
     if budget and _surges_but_for_pdb(pod, context):
         return [_step_to_evict(budget, pod, context)]
     steps = []
@@ -194,7 +194,7 @@ def _steps_to_surge(refusal: Refusal, pod: Pod, context: EvictionContext, *, is_
         if _downtime_refusals(changed_pod, changed_context):
             continue
         lacks_only_probe = refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.NO_PROBE
-        if is_only_cause and lacks_only_probe and refusal.rail == READY_FLOOR and len(steps) == 1:
+        if is_only_cause and lacks_only_probe and refusal.check == READY_FLOOR and len(steps) == 1:
             return [replace(steps[0], for_group=described_remedy)]  # it names the alternative to a probe
         return steps
     return []
@@ -225,10 +225,10 @@ def _changes_to_surge(pod: Pod, context: EvictionContext) -> Iterator[tuple[str,
 
 def _step_to_evict(refusal: Refusal, pod: Pod, context: EvictionContext) -> _Step:
     """Only an opt-in, more replicas or a wider budget are left for a pod that cannot surge."""
-    if refusal.rail == EVICTS_FIRST:
+    if refusal.check == EVICTS_FIRST:
         return _lift(refusal, pod, context)
     reason, remedy = describe_hold(refusal, pod, context)
-    aims_at_surge = refusal.rail == READY_FLOOR and reason != FEW_REPLICAS
+    aims_at_surge = refusal.check == READY_FLOOR and reason != FEW_REPLICAS
     has_several_budgets = len(context.view.pdbs_of(pod)) > 1  # Kubernetes evicts no such pod
     if aims_at_surge or has_several_budgets:
         return _Step(refusal=refusal, reason=reason)

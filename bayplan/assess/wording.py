@@ -18,9 +18,9 @@ from bayplan.assess.pods import PodTrouble
 from bayplan.assess.releases import Release
 from bayplan.assess.summary import why_gain_is_open
 from bayplan.assess.workloads import WorkloadRow
-from bayplan.plan.consolidation import describe_gain, headline, pins_by_rail
+from bayplan.plan.consolidation import describe_gain, headline, pins_by_check
 from policies.drains.preview import Outcome
-from policies.eviction.rails.cluster import READABLE
+from policies.eviction.checks.cluster import READABLE
 from policies.totals.wording import in_hours
 from policies.values.consolidation import Consolidation, PinGain, StayReason
 from policies.values.formatting import (
@@ -251,14 +251,14 @@ def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
     details += [
         Detail("", describe_gain(gain, answer, priced=priced), _changes(gain)) for gain in reversed(answer.gains)
     ]
-    for rail, pins in pins_by_rail(answer).items():
+    for check, pins in pins_by_check(answer).items():
         node, pin, _ = pins[0]
-        passing = "" if rail == READABLE or any(other.lasting for _, other, _ in pins) else " for now"
+        passing = "" if check == READABLE or any(other.lasting for _, other, _ in pins) else " for now"
         details.append(
             Detail(
-                f"{format_count(len(pins), 'node')} blocked{passing} by the safety check {rail}",
+                f"{format_count(len(pins), 'node')} blocked{passing} by the safety check {check}",
                 f", such as {node} by {pin.pod}",
-                [pin.message + assessment.other_obstacles.get(rail, "")],
+                [pin.message + assessment.other_obstacles.get(check, "")],
             )
         )
     return Section(f"{headline(answer)} ({basis})", [*details, *_most_common_stay(answer)])

@@ -18,15 +18,15 @@ from bayplan.assess.usage import Usage
 from bayplan.assess.ways_out import OVERRIDABLE, find_dead_end
 from policies.consolidation.immovable import goes_with_node
 from policies.drains.preview import Outcome
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.no_probe import waits_instead_of_probe
+from policies.eviction.checks.pod import BARE
+from policies.eviction.checks.stateful import is_single, written_volumes
+from policies.eviction.checks.storage import kept_volumes
+from policies.eviction.checks.surge import find_obstacle
+from policies.eviction.checks.workers import has_service
+from policies.eviction.checks.workload import READY_FLOOR
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.no_probe import waits_instead_of_probe
-from policies.eviction.rails.pod import BARE
-from policies.eviction.rails.stateful import is_single, written_volumes
-from policies.eviction.rails.storage import kept_volumes
-from policies.eviction.rails.surge import find_obstacle
-from policies.eviction.rails.workers import has_service
-from policies.eviction.rails.workload import READY_FLOOR
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.rules.registry import typical_candidate
@@ -188,14 +188,14 @@ class WorkloadTable:
         ways_out = self._verdicts.ways_out
         steps = [(step, pod) for pod in pods for step in ways_out[pod.uid].steps]
         first = steps[0][0].refusal
-        if first.rail == READABLE:
+        if first.check == READABLE:
             return Movement(Method.UNKNOWN, first.message)
         step, pod = min(steps, key=lambda pair: pair[0].rank)
-        is_hopeless = step.for_group is None and step.refusal.rail in OVERRIDABLE
-        if is_hopeless and (dead_end := find_dead_end(pod, self._context)) and dead_end.rail not in OVERRIDABLE:
+        is_hopeless = step.for_group is None and step.refusal.check in OVERRIDABLE
+        if is_hopeless and (dead_end := find_dead_end(pod, self._context)) and dead_end.check not in OVERRIDABLE:
             return Movement(Method.NONE, f"kept by {step.reason}, and by {self._describe_dead_end(dead_end, pod)}")
         why = self._explain(step.refusal, pod)
-        why += self._verdicts.describe_other_obstacles(pod, step.refusal.rail)
+        why += self._verdicts.describe_other_obstacles(pod, step.refusal.check)
         if any(remedy.for_workload is None for remedy, _ in steps):
             return Movement(Method.NONE, why)
         changes = dict.fromkeys(remedy.for_workload for remedy, _ in steps if remedy.for_workload)
@@ -203,13 +203,13 @@ class WorkloadTable:
 
     def _describe_dead_end(self, refusal: Refusal, pod: Pod) -> str:
         why = self._explain(refusal, pod)
-        return why if refusal.rail == READY_FLOOR else f"the safety check {refusal.rail}: {why}"
+        return why if refusal.check == READY_FLOOR else f"the safety check {refusal.check}: {why}"
 
     def _explain(self, refusal: Refusal, pod: Pod) -> str:
         why = refusal.message
-        if refusal.rail == BARE and pod.owner is None:  # an operator may recreate a pod without controlling it
+        if refusal.check == BARE and pod.owner is None:  # an operator may recreate a pod without controlling it
             return "it has no controller, so it may not be recreated"
-        if refusal.rail == READY_FLOOR:
+        if refusal.check == READY_FLOOR:
             why = describe_hold(refusal, pod, self._context)[0]
             obstacle = refusal.no_surge
             if obstacle and obstacle.kind is ObstacleKind.NO_PROBE and sign_of(pod, self._context):

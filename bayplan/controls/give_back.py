@@ -14,9 +14,9 @@ from bayplan.examples import examples
 from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from descheduler.consolidation import patches
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.surge.patches import list_detached
 from descheduler.moves.surge.undo import Undoer
+from descheduler.records.store import RecordStore
 from policies.drains.holds import is_detached_for_drain
 from policies.values.cluster import Node, is_closed
 from policies.values.handover import closed_by
@@ -56,7 +56,7 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: s
         if only in {None, "pods"}:
             pods = list_detached(api)
             owners = _namespaces(pod.detached.move for pod in pods if pod.detached)
-            done &= _give_pods_back(api, pods, ledgers=sorted(owners) or [namespace], dry_run=dry_run)
+            done &= _give_pods_back(api, pods, record_lists=sorted(owners) or [namespace], dry_run=dry_run)
             _warn_of_drains(pods, owners)
         if only in {None, "nodes"} and (nodes := _list_nodes(api, required=only == "nodes")) is not None:
             owners |= _namespaces(closed_by(node) for node in nodes)
@@ -103,8 +103,8 @@ def _lift_gates(api: KubeApi, *, dry_run: bool) -> bool:
     return done
 
 
-def _give_pods_back(api: KubeApi, pods: list[Pod], *, ledgers: list[str], dry_run: bool) -> bool:
-    """Give the pods back, close their records in the namespaces `ledgers`, and print the result.
+def _give_pods_back(api: KubeApi, pods: list[Pod], *, record_lists: list[str], dry_run: bool) -> bool:
+    """Give the pods back, close their records in the namespaces `record_lists`, and print the result.
 
     Return False if a pod is still detached.
     """
@@ -114,9 +114,9 @@ def _give_pods_back(api: KubeApi, pods: list[Pod], *, ledgers: list[str], dry_ru
     given_back = list[Pod]()
     left = pods
     reasons = dict[str, str]()
-    for namespace in ledgers:
-        ledger_store = LedgerStore(api, namespace=namespace, writer="", clock=SystemClock())
-        undoer = Undoer(api, ledger_store=ledger_store, clock=SystemClock(), namespace=namespace, leads=lambda: True)
+    for namespace in record_lists:
+        record_store = RecordStore(api, namespace=namespace, writer="", clock=SystemClock())
+        undoer = Undoer(api, record_store=record_store, clock=SystemClock(), namespace=namespace, leads=lambda: True)
         more, left = undoer.give_back_all("`bayplan give-back` was run")
         given_back += more
         reasons |= {uid: f": {why}" for uid, why in undoer.stalled.items()}

@@ -12,6 +12,7 @@ import click
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.schedulers import FoundScheduler, find_schedulers
 from bayplan.doctor import (
+    admission_policies,
     consolidation,
     crds,
     daemon_sets,
@@ -19,7 +20,6 @@ from bayplan.doctor import (
     drain_probe,
     drains,
     enrolment,
-    fences,
     installation,
     karpenter,
     keepers,
@@ -68,7 +68,7 @@ _OF_THE_WEBHOOK: Final = (
     partial(tasks.check_tasks, service=STEERING),
     partial(tasks.check_tasks, service=PAGE),
     steering.check_replicas,
-    steering.check_fences,
+    steering.check_admission_policies,
     steering.check_calls,
     partial(webhook_callers.check_callers, service=STEERING),
     other_admission.check_order,
@@ -97,7 +97,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
             for name in (SCHEDULER, EXTENDER, DESCHEDULER, WEBHOOK, STEERING, PAGE)
         ),
         kubelets.check_tokens,
-        fences.check_fences,
+        admission_policies.check_admission_policies,
     ),
     "size": (sizes.check_sizes,),
     "steering": (steering.check_policy, *_OF_THE_WEBHOOK, steered_pods.check_gates),
@@ -106,7 +106,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         scheduler.check_entries,
         scheduler.check_calls,
         sampling.check_sampling,
-        sampling.check_fence,
+        sampling.check_admission_policy,
         scheduler_rules.check_profiles,
         other_schedulers.check_race,
     ),
@@ -152,7 +152,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "drains": (
         partial(tasks.check_tasks, service=WEBHOOK),
         drains.check_component,
-        drains.check_fences,
+        drains.check_admission_policies,
         drain_probe.check_calls,
         partial(webhook_callers.check_callers, service=WEBHOOK),
         karpenter.check_for_drains,

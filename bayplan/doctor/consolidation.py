@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from bayplan.doctor import drains
+from bayplan.doctor.admission_policies import why_unrestricted
 from bayplan.doctor.closable import about_hand_over
-from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import DESCHEDULER, REAPPLY, RUN_AS_LOOP, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
@@ -46,7 +46,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                 yield error(
                     f"plan.consolidation.mode is enforce, but {account} is not allowed to patch nodes", _INSTALL
                 )
-        elif why := why_unfenced(installation, account, fence=_NAME):
+        elif why := why_unrestricted(installation, account, admission_policy=_NAME):
             finding = error if enforced else warning
             yield finding(f"{account} may patch any field of a node: {why}", REAPPLY)
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
-from policies.eviction.rails.storage import why_devices_uncounted
+from policies.eviction.checks.storage import why_devices_uncounted
 from policies.scope import PodScope
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import format_count

@@ -5,7 +5,7 @@ from contextlib import suppress
 from typing import Final
 
 from bayplan.doctor import services
-from bayplan.doctor.fences import why_unfenced
+from bayplan.doctor.admission_policies import why_unrestricted
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import DESCHEDULER, REAPPLY, RUN_AS_LOOP, WEBHOOK, InstallationReader
 from bayplan.helm import write_value
@@ -14,14 +14,14 @@ from policies.values.drains import HOLDS, HoldPhase
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import API_VERSION
 from sources.kube.holds import decode_hold
-from sources.kube.surge.fence import FENCE, FENCE_PATH, is_extended
+from sources.kube.surge.admission_policy import ADMISSION_POLICY, ADMISSION_POLICY_PATH, is_extended
 from sources.signals.reader import first_and_count
 
 CONFIGURATION_PATH: Final = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/bayplan-drains"
 INSTALL: Final = write_value("drains.enabled", "true")
 _DO_WITHOUT: Final = f"to do without, {write_value('drains.enabled', 'false')}"
 NO_REPLICA: Final = "the webhook has no replica"
-_NO_FENCE: Final = f"the admission policy {FENCE} is missing, or is not this release's"
+_NO_ADMISSION_POLICY: Final = f"the admission policy {ADMISSION_POLICY} is missing, or is not this release's"
 _GRACE_SECONDS: Final = 60.0  # for a change of leader
 
 
@@ -33,7 +33,7 @@ def why_not_held(installation: InstallationReader) -> str | None:
         return "the webhook is not installed"
     if not any(webhook.workload["spec"].get("replicas", 1) for webhook in installation.webhooks):
         return NO_REPLICA
-    return None if is_extended(installation.find(FENCE_PATH)) else _NO_FENCE
+    return None if is_extended(installation.find(ADMISSION_POLICY_PATH)) else _NO_ADMISSION_POLICY
 
 
 def check_component(installation: InstallationReader) -> Iterator[Finding]:
@@ -61,13 +61,13 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         yield from services.check_pods(installation, container)
 
 
-def check_fences(installation: InstallationReader) -> Iterator[Finding]:
+def check_admission_policies(installation: InstallationReader) -> Iterator[Finding]:
     """Report a surge fence that is not this release's, and a webhook that may rewrite its configuration."""
-    if installation.serves_drains and not is_extended(installation.find(FENCE_PATH)):
+    if installation.serves_drains and not is_extended(installation.find(ADMISSION_POLICY_PATH)):
         finding = error if installation.policy.acts else warning
-        yield finding(f"no replacement can start for a drain: {_NO_FENCE}", REAPPLY)
+        yield finding(f"no replacement can start for a drain: {_NO_ADMISSION_POLICY}", REAPPLY)
     for account in (webhook.account for webhook in installation.webhooks):
-        why = why_unfenced(installation, account, fence="bayplan-webhook-certificates")
+        why = why_unrestricted(installation, account, admission_policy="bayplan-webhook-certificates")
         if why:
             yield error(f"{account} may change any field of its webhook configuration: {why}", REAPPLY)
 

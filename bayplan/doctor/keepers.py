@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bayplan.doctor.fences import why_unfenced
+from bayplan.doctor.admission_policies import why_unrestricted
 from bayplan.doctor.findings import Finding, error
 from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
@@ -17,5 +17,5 @@ def check_keepers(installation: InstallationReader) -> Iterator[Finding]:
     for account in sorted(accounts):
         if missing := [right.verb for right in needed if not is_allowed(installation, account, right)]:
             yield error(f"plan.keeper is on, but {account} may not {' or '.join(missing)} Jobs", REAPPLY)
-        elif why := why_unfenced(installation, account, fence="bayplan-plan-keeper"):
+        elif why := why_unrestricted(installation, account, admission_policy="bayplan-plan-keeper"):
             yield error(f"{account} may run any Job in {installation.namespace}: {why}", REAPPLY)

@@ -7,8 +7,8 @@ from typing import Any
 from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import PROMETHEUS, InstallationReader
 from bayplan.doctor.signals import connect_from_here
-from bayplan.slo.findings import objective_findings
-from bayplan.slo.probes import probe_objectives, read_services
+from bayplan.objectives.findings import objective_findings
+from bayplan.objectives.probes import probe_objectives, read_services
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import name_some
 from policies.values.pods import LATENCY

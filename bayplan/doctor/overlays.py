@@ -7,7 +7,7 @@ from typing import Final
 from bayplan.doctor.findings import Finding, error
 from bayplan.doctor.installation import InstallationReader
 from sources.kube.api import ApiError
-from sources.kube.surge.fence import REACH_PATH
+from sources.kube.surge.admission_policy import REACH_PATH
 
 FROM_OVERLAY: Final = error(
     "this installation was made from the overlays of Bayplan 0.3.0",
@@ -19,8 +19,11 @@ _ANY_PREFIX: Final = ":.*bayplan-"  # only the overlays' admission policies allo
 def is_from_overlay(installation: InstallationReader) -> bool:
     """Return whether the installation is known to come from an overlay."""
     with suppress(ApiError):  # the check `eviction` reports it
-        if fence := installation.find(REACH_PATH):
-            return any(_ANY_PREFIX in condition["expression"] for condition in fence["spec"].get("matchConditions", ()))
+        if admission_policy := installation.find(REACH_PATH):
+            return any(
+                _ANY_PREFIX in condition["expression"]
+                for condition in admission_policy["spec"].get("matchConditions", ())
+            )
     return False
 
 

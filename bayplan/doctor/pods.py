@@ -10,12 +10,12 @@ from bayplan.doctor.findings import Finding, Severity, error, note, unchecked, w
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
 from bayplan.helm import VALUES_FILE, write_value
+from policies.eviction.checks import order
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.pod import SCOPE
+from policies.eviction.checks.surge import is_single_worker
+from policies.eviction.checks.workload import READY_FLOOR
 from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.rails import order
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.pod import SCOPE
-from policies.eviction.rails.surge import is_single_worker
-from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.remedies import IF_TWO_MAY_RUN, opt_in_command, opted_in
 from policies.explain.evaluation import lasting_refusals
 from policies.rules.registry import typical_candidate
@@ -32,9 +32,9 @@ _TRIED_WITHIN: Final = 60.0
 _REASONS_SHOWN: Final = 5
 _DEFAULT_SCHEDULER: Final = "default-scheduler"
 _WORKLOADS_TRIED: Final = 200
-_RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
+_RANK: Final = {check.name: rank for rank, check in enumerate(order.SAFETY_CHECKS)}
 _SETTING: Final = re.compile(r"`((?:scope|eviction|plan)\.[^`]+)`")
-_FIXES: Final = {rail.name: rail.remedy for rail in order.PLAN_RAILS if rail.remedy}
+_FIXES: Final = {check.name: check.remedy for check in order.PLAN_CHECKS if check.remedy}
 
 
 def _live(installation: InstallationReader) -> list[Pod]:
@@ -128,7 +128,7 @@ def check_bypassed(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
-    """Report a policy under which the safety rails would never let any pod be evicted."""
+    """Report a policy under which the safety checks would never let any pod be evicted."""
     policy = installation.policy
     if policy.eviction.paused:
         yield note("evictions are paused", f"to resume, {write_value('policy.eviction.paused', 'false')}")
@@ -144,7 +144,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
         pods = [pod for pod in pods if policy.acts_in(pod.namespace)]
     elif policy.moves_pods:  # "*" also asks about the namespaces that the scope leaves out
         pods = [pod for pod in pods if pod.namespace not in policy.eviction.protected_namespaces]
-    # With steering, the rails are asked about moves for load. Other rules may still evict any scheduler's pods.
+    # With steering, the safety checks are asked about moves for load. Other rules may still evict any scheduler's pods.
     others = ", ".join(policy.unsteered_rules) if policy.needs_steering else ""
     found = [_none_evictable(installation, pods, context, "evicted for load" if others else "evicted")]
     observed = replace(context, observing=not policy.acts, hypothetical=True)
@@ -180,52 +180,54 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     if not tried:
         where = "`enforce` names" if installation.policy.observes_others else "`scope.namespaces` covers"
         return f"run a workload in a namespace that {where}"
-    refusals = [(pod, list(dict.fromkeys(refusal.rail for refusal in lasting_refusals(pod, context)))) for pod in tried]
+    refusals = [
+        (pod, list(dict.fromkeys(refusal.check for refusal in lasting_refusals(pod, context)))) for pod in tried
+    ]
 
     def difficulty(refused: tuple[Pod, list[str]]) -> tuple[int, bool, int]:
         _, failed_checks = refused
         without_fix = set(failed_checks) - {*_FIXES}
         return len(without_fix), SCOPE in failed_checks, len(failed_checks)
 
-    pod, rails = min(refusals, key=difficulty)
-    steps = list(scope_steps(installation, pod, pods)) if SCOPE in rails else []
+    pod, checks = min(refusals, key=difficulty)
+    steps = list(scope_steps(installation, pod, pods)) if SCOPE in checks else []
     fixes = dict(_FIXES)
     if sum(workload_of(other) == workload_of(pod) for other in pods) == 1:
         fixes[READY_FLOOR] = "if the program supports it, run more replicas"  # a floor of 0 would be the next finding
     if is_single_worker(typical_candidate(pod, context), context):
         steps.append(f"{IF_TWO_MAY_RUN}, run: {opt_in_command(pod, context.cluster, SURGE)}")
-        rails = [refusal.rail for refusal in lasting_refusals(opted_in(pod, SURGE), context)]
-    for rail in (name for name in rails if name != SCOPE):
-        unknown = f"see the safety check `{rail}` in docs/reference/reasons.md, and: bayplan explain pod {pod}"
-        steps.append(_as_change_of_values(fixes.get(rail, unknown).format(section=context.section)))
+        checks = [refusal.check for refusal in lasting_refusals(opted_in(pod, SURGE), context)]
+    for check in (name for name in checks if name != SCOPE):
+        unknown = f"see the safety check `{check}` in docs/reference/reasons.md, and: bayplan explain pod {pod}"
+        steps.append(_as_change_of_values(fixes.get(check, unknown).format(section=context.section)))
     return "\n".join(steps)
 
 
 def _as_change_of_values(remedy: str) -> str:
-    """Return a rail's remedy with the place that the values file has for its setting."""
+    """Return a safety check's remedy with the place that the values file has for its setting."""
     return _SETTING.sub(rf"`policy.\1` in {VALUES_FILE}", remedy)
 
 
 def _none_evictable(
     installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext, what: str
 ) -> Finding | None:
-    by_rail: dict[str, list[Refusal]] = {}
+    by_check: dict[str, list[Refusal]] = {}
     for pod in pods:
         refusal = _lasting_refusal(pod, context)
         if refusal is None:
             return None
-        by_rail.setdefault(refusal.rail, []).append(refusal)
+        by_check.setdefault(refusal.check, []).append(refusal)
     # The descheduler may have read rights that the caller lacks.
     hidden = [f"{kind}: {why}" for kind, why in context.cluster.unreadable.items() if kind.endswith(SCALE)]
-    if hidden := hidden or [refusal.message for refusal in by_rail.get(READABLE, ())]:
+    if hidden := hidden or [refusal.message for refusal in by_check.get(READABLE, ())]:
         return unchecked(
             f"cannot determine whether any pod could be {what}: {hidden[0]}",
             "run as a user who may read these resources",
         ).explained_by(*context.cluster.unreadable)
-    # The pods that passed most rails come first: they show the smallest change that helps.
-    rails = sorted(by_rail, key=lambda name: -_RANK.get(name, len(_RANK)))[:_REASONS_SHOWN]
-    reasons = (f"{len(by_rail[name])} by {by_rail[name][0]}" for name in rails)
+    # The pods that passed most safety checks come first: they show the smallest change that helps.
+    checks = sorted(by_check, key=lambda name: -_RANK.get(name, len(_RANK)))[:_REASONS_SHOWN]
+    reasons = (f"{len(by_check[name])} by {by_check[name][0]}" for name in checks)
     return error(
-        "\n".join((f"0 of {len(pods)} pods could ever be {what}{'; first reasons:' if rails else ''}", *reasons)),
+        "\n".join((f"0 of {len(pods)} pods could ever be {what}{'; first reasons:' if checks else ''}", *reasons)),
         _fix(installation, pods, context),
     )

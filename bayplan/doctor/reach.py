@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
-from bayplan.doctor.fences import why_unfenced
+from bayplan.doctor.admission_policies import why_unrestricted
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import DESCHEDULER, FOLLOW_POLICY, REAPPLY, InstallationReader
 from bayplan.doctor.overlays import is_from_overlay
@@ -15,7 +15,7 @@ from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import protected_namespaces
 from sources.kube.api import Forbidden
-from sources.kube.surge.fence import REACH, REACH_PATH
+from sources.kube.surge.admission_policy import REACH, REACH_PATH
 
 _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _ACCOUNT: Final = "bayplan-descheduler"
@@ -64,7 +64,7 @@ def read_reach(installation: InstallationReader) -> _Reach | None:
         ApiError, CannotCheckError: it could not be read, or its settings are not plain values.
     """
     raw = installation.find(REACH_PATH)
-    if raw is None or why_unfenced(installation, _account(installation), fence=REACH):
+    if raw is None or why_unrestricted(installation, _account(installation), admission_policy=REACH):
         return None
     texts = {variable["name"]: variable["expression"] for variable in raw["spec"].get("variables", ())}
     try:
@@ -163,9 +163,9 @@ def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterato
         )
     unnamed = wanted - {*policy.drains.enforce}
     admitted = {*filter(reach.admits_moves, wanted), *filter(reach.admits_drains, unnamed)}
-    if unfenced := sorted(admitted if reach.has_lists else wanted - reach.protected):
+    if unrestricted := sorted(admitted if reach.has_lists else wanted - reach.protected):
         yield note(
-            f"the policy protects {', '.join(unfenced)}, but the admission policy {REACH} does not", FOLLOW_POLICY
+            f"the policy protects {', '.join(unrestricted)}, but the admission policy {REACH} does not", FOLLOW_POLICY
         )
 
 
@@ -178,7 +178,7 @@ def check_nominations(installation: InstallationReader) -> Iterator[Finding]:
     accounts = {container.account for container in installation.containers if container.service == DESCHEDULER}
     for account in sorted(accounts):
         try:
-            why = why_unfenced(installation, account, fence="bayplan-plan-nominate")
+            why = why_unrestricted(installation, account, admission_policy="bayplan-plan-nominate")
         except Forbidden:  # `check_reach` has a note about that
             return
         if why and any(is_allowed(installation, account, right) for right in rights):

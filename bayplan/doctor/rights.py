@@ -36,7 +36,7 @@ from sources.kube.api import Forbidden
 from sources.kube.leases import PAUSE
 from sources.kube.listing import DESCHEDULER_KINDS, LEADER, path_of
 from sources.kube.scale_ups import STATUS_NAME
-from sources.kube.surge.fence import FENCE
+from sources.kube.surge.admission_policy import ADMISSION_POLICY
 from sources.kube.workload_index import INDEXED_KINDS
 
 _REVIEWS: Final = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
@@ -169,7 +169,7 @@ def _autoscaler_rights(installation: InstallationReader) -> Iterator[NeededRight
 
 def _drain_rights(own: str) -> Iterator[NeededRight]:
     yield NeededRight("get", "nodes")
-    yield NeededRight("get", f"validatingadmissionpolicies.{_ADMISSION}", name=FENCE)
+    yield NeededRight("get", f"validatingadmissionpolicies.{_ADMISSION}", name=ADMISSION_POLICY)
     yield from _rights("get list watch patch delete", _HOLDS, namespace=own)
 
 

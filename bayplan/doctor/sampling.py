@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.doctor.fences import why_unfenced
+from bayplan.doctor.admission_policies import why_unrestricted
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed, moved_namespaces
@@ -70,11 +70,11 @@ def _check_profile(
         yield warning(f"{seen}, so new pods miss the nodes that consolidation draws them to", search_all)
 
 
-def check_fence(installation: InstallationReader) -> Iterator[Finding]:
+def check_admission_policy(installation: InstallationReader) -> Iterator[Finding]:
     """Report that the extender's right to nominate has come without its fence."""
     for account in _own_accounts(installation):
         try:
-            why = why_unfenced(installation, account, fence="bayplan-extender-nominate")
+            why = why_unrestricted(installation, account, admission_policy="bayplan-extender-nominate")
             if why and any(is_allowed(installation, account, right) for right in _rights_to_nominate(installation)):
                 yield warning(f"{account} may rewrite a pod's status and labels: {why}", _GRANT)
         except Forbidden:  # other checks say that the user may not read fences or review rights

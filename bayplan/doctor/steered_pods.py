@@ -7,7 +7,7 @@ from bayplan.cluster.schedulers import ALWAYS_SEARCHED, find_schedulers
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import INSTALL_GATES, SCHEDULER, InstallationReader
 from bayplan.doctor.scope_fixes import webhook_steps
-from descheduler.ledger.store import LedgerStore, LedgerUnreadable
+from descheduler.records.store import RecordStore, RecordsUnreadable
 from policies.eviction.reservations import LandedOn, landed_on
 from policies.scope import PodScope, next_scheduler, opts_out, was_enrolled
 from policies.values.cluster import NODES, PODS
@@ -72,10 +72,10 @@ def check_gates(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_landings(installation: InstallationReader) -> Iterator[Finding]:
     """Report steered replacements that landed on no checked node, or a cluster so large that they will."""
-    ledger_store = LedgerStore(installation.api, namespace=installation.namespace, writer="", clock=installation.clock)
+    record_store = RecordStore(installation.api, namespace=installation.namespace, writer="", clock=installation.clock)
     try:
-        records = sorted(ledger_store.read().records, key=lambda record: -record.at)
-    except LedgerUnreadable as problem:
+        records = sorted(record_store.read().records, key=lambda record: -record.at)
+    except RecordsUnreadable as problem:
         raise CannotCheckError(str(problem), "run as a user who may list evictionrecords") from problem
     reserved = [record for record in records if record.reserved_for is not None]
     landed = [record for record in reserved if landed_on(record, record.verification)][:_LAST_MOVES]

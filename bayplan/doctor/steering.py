@@ -5,7 +5,7 @@ from time import monotonic
 from typing import Final
 
 from bayplan.doctor import services
-from bayplan.doctor.fences import why_unfenced
+from bayplan.doctor.admission_policies import why_unrestricted
 from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import (
     EXTENDER,
@@ -21,7 +21,7 @@ from bayplan.doctor.installation import (
 )
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
 from bayplan.helm import write_value
-from policies.eviction.rails.cluster import find_lagging_replica
+from policies.eviction.checks.cluster import find_lagging_replica
 from policies.values.controls import Controls
 from policies.values.steering import CONFIGURATION, PROBE_ANSWERED, PROBE_EVENT
 from sources.kube.api import Forbidden
@@ -84,17 +84,17 @@ def _read_heartbeats(installation: InstallationReader) -> Controls:
     return read_controls(installation.api, installation.namespace, schedulers=names, now=now, prefix=STEERING_PREFIX)
 
 
-def check_fences(installation: InstallationReader) -> Iterator[Finding]:
+def check_admission_policies(installation: InstallationReader) -> Iterator[Finding]:
     """Report a right of the webhook that no admission policy narrows."""
     for container in installation.running(STEERING):
-        for needed, fence, what, fix in (
+        for needed, admission_policy, what, fix in (
             (True, "leases", "its writes to Leases", REAPPLY),
             (True, "certificates", "its writes to its own configuration", REAPPLY),
             (installation.policy.steering.gates, "gates", "the writes to pods that gates need", INSTALL_GATES),
         ):
             if not needed:
                 continue
-            if why := why_unfenced(installation, container.account, fence=f"{_NAME}-{fence}"):
+            if why := why_unrestricted(installation, container.account, admission_policy=f"{_NAME}-{admission_policy}"):
                 yield error(f"{container.account} has no admission policy that limits {what}: {why}", fix)
 
 

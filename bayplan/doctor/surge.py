@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.doctor.fences import why_unfenced
+from bayplan.doctor.admission_policies import why_unrestricted
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed, surge_namespaces
@@ -12,7 +12,7 @@ from descheduler.reporting import reporter
 from policies.values.messages import PatchCause, cause_of, decode_message, patch_failure_in
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
-from sources.kube.surge.fence import CILIUM_PATH, FENCE, REACH
+from sources.kube.surge.admission_policy import ADMISSION_POLICY, CILIUM_PATH, REACH
 from sources.signals.reader import first_and_count
 
 _EXEMPT: Final = "exempt the descheduler from the admission rule that is named"
@@ -56,7 +56,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                 f"eviction.surge.argoRollouts is on, but {account} may not list Rollouts, so their pods stay", REAPPLY
             )
         if any(right.verb == "patch" for right in granted) and (
-            why := why_unfenced(installation, account, fence=FENCE)
+            why := why_unrestricted(installation, account, admission_policy=ADMISSION_POLICY)
         ):
             finding = error if surges else warning
             yield finding(f"{account} may patch any field of a pod, even its image: {why}", REAPPLY)

@@ -28,13 +28,13 @@ from policies.eviction.reservations import landed_on
 from policies.explain.evaluation import EvictionCase, EvictionVerdict, judge_eviction
 from policies.explain.rule_reasons import why_not_proposed
 from policies.explain.what_if import nearest_changes
+from policies.objectives.evaluation import soft_limit
+from policies.objectives.slack import slacks_of
 from policies.plans.node_bound_pods import describe_growth, tie_of
-from policies.plans.unheld import is_unheld, why_out_of_reach
+from policies.plans.unreserved import is_unreserved, why_out_of_reach
 from policies.rules.analysis import SignalAnalysis, pod_scores
 from policies.rules.load.throttling import limit_troubles
 from policies.scope import PodScope
-from policies.slo.evaluation import soft_limit
-from policies.slo.slack import slacks_of
 from policies.values.cluster import RECORDS
 from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, Verdict
 from policies.values.pods import Pod
@@ -263,7 +263,7 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
     policy = inputs.loaded.policy
     active = (placement or {}).get("plan")
     scope = PodScope.under(policy, inputs.namespace, observing=True)
-    plan = inputs.active_plan() if tie_of(pod, policy) or is_unheld(pod, policy, scope) else None
+    plan = inputs.active_plan() if tie_of(pod, policy) or is_unreserved(pod, policy, scope) else None
     entries = plan.entries if plan else ()
     placing = next((entry for entry in entries if entry.uid == pod.uid and not entry.disrupts), None)
     if exempt := why_out_of_reach(pod, policy, scope):
@@ -274,7 +274,7 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
         plans = [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
     else:
         plans = inputs.planning(pod)
-        if pod.node is None and is_unheld(pod, policy, scope):
+        if pod.node is None and is_unreserved(pod, policy, scope):
             rivals = "a pause pod keeps other pods off the node meanwhile"
             if not policy.plan.keeper:
                 rivals = "another pod may take the room first; set plan.keeper to prevent that"
@@ -318,7 +318,7 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
         "notProposed": [{"rule": rule, "why": why} for rule, why in why_not_proposed(case, pod, verdict)]
         if case.context.policy.rules
         else [],
-        "rails": [{"rail": refusal.rail, "message": refusal.message} for refusal in verdict.refusals],
+        "rails": [{"rail": refusal.check, "message": refusal.message} for refusal in verdict.refusals],
         "destination": verdict.destination,
         "surge": _surge(case, pod, verdict),
     }

@@ -23,8 +23,8 @@ def explain_pin(context: EvictionContext, pod: Pod) -> Json:
     stay = _own_stay(survey, pod.node or "")
     pin = next((pin for pin in stay.pins if pin.uid == pod.uid), None) if stay else None
     if pin is not None:
-        message = f"it pins {pod.node}{'' if pin.lasting else ' for now'}: {pin.rail}: {pin.message}"
-        return {"pins": True, "rail": pin.rail, "lasting": pin.lasting, "message": message}
+        message = f"it pins {pod.node}{'' if pin.lasting else ' for now'}: {pin.check}: {pin.message}"
+        return {"pins": True, "rail": pin.check, "lasting": pin.lasting, "message": message}
     if stay is not None and not stay.pins:
         return {"pins": None, "message": f"{pod.node} stays anyway: {stay.message}"}
     why = "it goes with its node" if goes_with_node(pod) else "no safety check keeps it there"

@@ -14,30 +14,30 @@ from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable
 from bayplan.explain.live_drains import LiveDrainPreviewer
 from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.explain.namespaced import NamespaceReader
+from bayplan.objectives.autoscalers import hpa_finder
 from bayplan.policy.choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
-from bayplan.slo.autoscalers import hpa_finder
 from descheduler.cycle.work_meter import cores_in
-from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.surge.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
+from descheduler.records.store import RecordStore, RecordsUnreadable
 from descheduler.reporting import reporter
 from descheduler.reporting.events import COMPONENT
 from policies.drains.eligibility import find_drain_halt
 from policies.drains.preview import PodPreview
+from policies.eviction.checks.failed_starts import may_stop_cluster
+from policies.eviction.checks.work_in_progress import find_workers, may_be_worker
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.failed_starts import may_stop_cluster
-from policies.eviction.rails.work_in_progress import find_workers, may_be_worker
 from policies.explain.evaluation import EvictionCase
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, memory_rules, with_rate_windows
-from policies.rules.analysis import troubled_source_nodes
+from policies.objectives.latency_objectives import find_objectives
+from policies.rules.analysis import nodes_in_trouble
 from policies.rules.load.throttling import pods_to_check_for_pressure
+from policies.rules.objectives.cpu_wait import limited_misses
 from policies.rules.registry import rules_for
 from policies.rules.repair import violations
-from policies.rules.slo.cpu_wait import limited_misses
 from policies.scope import next_scheduler, nodes_with_series
-from policies.slo.latency_objectives import find_goals
 from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
@@ -60,7 +60,7 @@ from sources.kube.enrolment import EnrolmentReader
 from sources.kube.leases import heartbeat_prefix, read_controls
 from sources.kube.related import ObjectQuery, RelatedObjects, named
 from sources.kube.report.misplaced_since import decode_since
-from sources.kube.report.slo_limits import decode_tolerances
+from sources.kube.report.objective_limits import decode_tolerances
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import SystemClock
 from sources.signals.prometheus.narrowing import NarrowedQueryRunner
@@ -137,8 +137,8 @@ class LiveInputs:
     def records(self) -> tuple[EvictionRecord, ...]:
         """The eviction records, or an empty collection if they cannot be read."""
         try:
-            return LedgerStore(self._api, namespace=self.namespace, writer="", clock=SystemClock()).read().records
-        except LedgerUnreadable as error:
+            return RecordStore(self._api, namespace=self.namespace, writer="", clock=SystemClock()).read().records
+        except RecordsUnreadable as error:
             self.missing[RECORDS] = str(error)
             return ()
 
@@ -251,7 +251,7 @@ class LiveInputs:
         return page
 
     def case(self, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
-        """Read the data that the eviction rules and rails need to evaluate the given pods and nodes."""
+        """Read the data that the eviction rules and safety checks need to evaluate the given pods and nodes."""
         policy = self.loaded.policy
         rows = [] if placement is None else placement["nodes"]
         self._objects.read_nodes(nodes)
@@ -277,7 +277,7 @@ class LiveInputs:
         cluster = ScaleReader(self._api, SystemClock()).add_to(cluster, policy, only=owners)
         measured = tuple(name for name in nodes if name in cluster.nodes)
         counted = [row for row in rows if not row.get("leftOut")]
-        # Rails only count the other nodes, and a list of thousands would take seconds.
+        # Safety checks only count the other nodes, and a list of thousands would take seconds.
         others = {row["node"]: Node(name=row["node"], cordoned=bool(row.get("unusable"))) for row in counted}
         records = self.records
         self.missing |= cluster.unreadable
@@ -359,7 +359,7 @@ class LiveInputs:
         return found
 
     def _read_for_cluster_stop(self) -> None:
-        """List all pods and controllers if the rail `pods-not-starting` may need them."""
+        """List all pods and controllers if the safety check `pods-not-starting` may need them."""
         cluster = self._objects.cluster()
         policy = self.loaded.policy
         if may_stop_cluster(eviction_context(cluster, policy, self.records, self.namespace, measured=())):
@@ -388,7 +388,7 @@ class LiveInputs:
             pods=live,
             age=age,
             server_time=partial(ask_server_time, self._api),
-            goals=find_goals(cluster, policy),
+            workload_objectives=find_objectives(cluster, policy),
         )
         residents = [pod for pod, node in live.items() if node in case.measured]
         measured = [*live] if memory_rules(policy) else residents  # a pod's memory is compared with its siblings'
@@ -488,7 +488,7 @@ def _with_newest_samples(case: EvictionCase, reader: PrometheusReader) -> Evicti
     """Add the samples that could call off a move."""
     if (seen := case.analysis) is None:
         return case
-    busiest = {node: name for node in troubled_source_nodes(seen) if (name := seen.contention.contested_on(node))}
+    busiest = {node: name for node in nodes_in_trouble(seen) if (name := seen.contention.contested_on(node))}
     now = seen.cluster.now
     span = seen.policy.history_span
     read = {name: reader.newest(name, now, nodes=busiest, span=span) for name in set(busiest.values())}

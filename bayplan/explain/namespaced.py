@@ -13,9 +13,9 @@ import click
 from bayplan.exits import ClusterUnreachable
 from bayplan.explain.opt_ins import describe_opt_ins
 from descheduler.reporting.events import COMPONENT
-from policies.eviction.rails.pod import veto_since_decision
-from policies.eviction.rails.stateful import why_store_runs_alone
-from policies.eviction.rails.two_copies import strategy_objections, why_opted_out
+from policies.eviction.checks.pod import veto_since_decision
+from policies.eviction.checks.stateful import why_store_runs_alone
+from policies.eviction.checks.two_copies import strategy_objections, why_opted_out
 from policies.values.cluster import PDBS, PODS, Cluster, Workload, WorkloadRef
 from policies.values.drains import OWN_DURATION
 from policies.values.enrolment import ENROLL

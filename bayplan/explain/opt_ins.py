@@ -3,16 +3,16 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from policies.eviction.checks.evicts_first import EVICTS_FIRST
+from policies.eviction.checks.node_traffic import NODE_TRAFFIC
+from policies.eviction.checks.order import CHECK_NAMED, RefusalDuration
+from policies.eviction.checks.storage import LOCAL_STORAGE
+from policies.eviction.checks.surge import is_single_worker, name_opt_ins, why_no_surge
+from policies.eviction.checks.versions import FLOATING_TAG
+from policies.eviction.checks.work import check_work_in_progress
+from policies.eviction.checks.work_in_progress import find_work_sign
+from policies.eviction.checks.workers import describe_no_service
 from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.rails.evicts_first import EVICTS_FIRST
-from policies.eviction.rails.node_traffic import NODE_TRAFFIC
-from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration
-from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.surge import is_single_worker, name_opt_ins, why_no_surge
-from policies.eviction.rails.versions import FLOATING_TAG
-from policies.eviction.rails.work import check_work_in_progress
-from policies.eviction.rails.work_in_progress import find_work_sign
-from policies.eviction.rails.workers import describe_no_service
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.model.loading import load_preset
 from policies.model.presets import DEFAULT_PRESET
@@ -42,7 +42,7 @@ def _why_kept(candidate: Candidate, context: EvictionContext) -> Iterator[str]:
     workload = context.workload(candidate)
     can_spare_pod = workload is not None and (workload.wanted or 0) > context.policy.eviction.min_ready_replicas
     names = (*_BY_SPEC, EVICTS_FIRST) if can_spare_pod and CLAIMS not in unreadable else _BY_SPEC
-    for protection in find_protections(candidate, context, (RAIL_NAMED[name] for name in names), surge_first=True):
+    for protection in find_protections(candidate, context, (CHECK_NAMED[name] for name in names), surge_first=True):
         if protection.hold is RefusalDuration.LASTING:
             yield protection.refusal.message
     if SERVICES not in unreadable and is_single_worker(candidate, context):

@@ -12,7 +12,7 @@ from bayplan.explain.load import describe_load, describe_user, measured_scores
 from bayplan.explain.namespaced_printing import describe_moves, describe_past, describe_state
 from bayplan.policy.choice import Origin
 from policies.drains.preview import Outcome
-from policies.eviction.rails.cluster import READABLE
+from policies.eviction.checks.cluster import READABLE
 from policies.explain.evaluation import NOT_PROPOSED
 from policies.explain.rule_reasons import NOT_MEASURED
 from policies.values.evictions import RecordState
@@ -115,13 +115,13 @@ def _has_said_observing(answer: Json) -> bool:
 def _describe_if_enrolled(eviction: Json) -> list[str]:
     if "ifEnrolled" not in eviction:
         return []
-    rails = eviction["ifEnrolled"]["rails"]
+    checks = eviction["ifEnrolled"]["rails"]
     assumption = (
         "the pod is out of scope today, but `bayplan assess` assumes that Bayplan places every namespace's pods"
     )
-    if rails is None:
+    if checks is None:
         return [assumption]
-    outcome = f"it still stays ({', '.join(rails)})" if rails else "it may move"
+    outcome = f"it still stays ({', '.join(checks)})" if checks else "it may move"
     return [assumption, f"once Bayplan places this pod, {outcome}"]
 
 
@@ -146,7 +146,7 @@ def _in_full(answer: Json, detail: Detail) -> Iterator[str]:
         yield from section("Rules of its scheduler", answer.get("schedulerRules", ()))
         yield from section("Can Bayplan make room?", pending["plans"])
     yield from _deferred_resize(answer.get("deferredResize"))
-    if hold := _own_hold(answer):  # no rule or rail has a say
+    if hold := _own_hold(answer):  # no rule or safety check has a say
         yield from section("What comes next", _AFTER_HOLD if hold["held"] else ())
     elif answer.get("eviction"):
         yield from _moving(answer, detail)
@@ -181,7 +181,7 @@ def _moving(answer: Json, detail: Detail) -> Iterator[str]:
         reasons = ["not known without its node's past load" if eviction["proposed"] is None else "none so far"]
     yield from section("Its own limits", answer.get("ownLimits", ()))
     yield from section("Reasons to move it", reasons)
-    yield from section("Safety checks that block a move", _rails(eviction) or ["none"])
+    yield from section("Safety checks that block a move", _checks(eviction) or ["none"])
     yield from section("How it would move", _surge(eviction.get("surge")))
     if eviction["verdict"] == "stays":
         changes = [*_what_if(eviction["whatIf"], detail)]
@@ -227,9 +227,9 @@ def _consolidation(found: Json | None, detail: Detail) -> Iterator[str]:
         return
     yield found["message"]
     pins = found.get("pinnedBy", ())
-    rails = (pin["rail"] + ("" if pin["lasting"] else " (for now)") for pin in pins)
-    shown = zip(pins[: detail.most], rails, strict=False)
-    yield from columns([("", pin["pod"], rail, without_pod_name(pin["message"], pin["pod"])) for pin, rail in shown])
+    checks = (pin["rail"] + ("" if pin["lasting"] else " (for now)") for pin in pins)
+    shown = zip(pins[: detail.most], checks, strict=False)
+    yield from columns([("", pin["pod"], check, without_pod_name(pin["message"], pin["pod"])) for pin, check in shown])
     yield from detail.rest(pins, indent="  ")
 
 
@@ -335,11 +335,11 @@ def _node_summary(answer: Json, detail: Detail) -> Iterator[tuple[str, str]]:
     pods = answer["pods"]
     wanted = sum(bool(pod["rules"]) for pod in pods)
     evictable = [pod for pod in pods if pod["verdict"] == "evictable"]
-    rails = Counter(rail for pod in pods for rail in dict.fromkeys(refusal["rail"] for refusal in pod["rails"]))
+    checks = Counter(check for pod in pods for check in dict.fromkeys(refusal["rail"] for refusal in pod["rails"]))
     proposed = f", {wanted} that Bayplan wants to move" if wanted else ""
     yield "pods", f"{len(pods)} in all{proposed}, {sum(bool(pod['rails']) for pod in pods)} that may not move"
-    if rails:
-        yield "blocked by", name_some([f"{rail} ({count})" for rail, count in rails.most_common()], most=SHOWN)
+    if checks:
+        yield "blocked by", name_some([f"{check} ({count})" for check, count in checks.most_common()], most=SHOWN)
     if evictable:
         yield "next", f"{evictable[0]['pod']}: {_verdict(evictable[0])}"
     for decision in (answer["lastRun"] or {}).get("decisions", ())[:1]:  # an eviction comes before refusals
@@ -460,7 +460,7 @@ def _other_rules(eviction: Json, detail: Detail) -> Iterator[str]:
         yield f"whether load is a reason is not known: {NOT_MEASURED}"
 
 
-def _rails(eviction: Json) -> list[str]:
+def _checks(eviction: Json) -> list[str]:
     name = f"{eviction['pod']}: "  # a line above has it
     return [f"{refusal['message'].removeprefix(name)} ({refusal['rail']})" for refusal in eviction["rails"]]
 
@@ -497,7 +497,7 @@ def _pods(pods: Iterable[Json], detail: Detail) -> Iterator[str]:
         yield f"{pod['pod']} on {pod['node']}: {_verdict(pod)}"
         if (pod.get("surge") or {}).get("detachedUntil"):
             continue
-        yield from (f"  {line}" for line in (*_rules(pod, detail), *_rails(pod)))
+        yield from (f"  {line}" for line in (*_rules(pod, detail), *_checks(pod)))
 
 
 def sparkline(values: Sequence[float | None], *, threshold: float, bad: str) -> tuple[str, str]:

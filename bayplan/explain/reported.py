@@ -12,7 +12,7 @@ from bayplan.explain.load import (
     measured_scores,
     newest_pressure,
 )
-from policies.eviction.rails.limits import LIMITS
+from policies.eviction.checks.limits import LIMITS
 from policies.explain.evaluation import EvictionCase
 from policies.rules.registry import RuleInput, rules_for
 from policies.values.evictions import RecordState

@@ -7,8 +7,8 @@ from bayplan.explain.inputs import Inputs, Json, LiveInputs
 from extender.page.services import ServiceDescriber
 from policies.explain.evaluation import EvictionCase
 from policies.explain.higher_request import advise_requests
+from policies.objectives.latency_objectives import find_unreadable_objectives
 from policies.scope import service_of, workload_of
-from policies.slo.latency_objectives import find_unreadable_goals
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod, live_pods
 from policies.values.status import STALE
@@ -50,6 +50,6 @@ def _note_unreadable_objectives(inputs: Inputs, cluster: Cluster, pods: Sequence
     """List the objectives of these pods that cannot be read under `Not known`."""
     pod_names = {*map(str, pods)}
     workload_names = {*map(workload_of, pods)}  # an objective lists only the pods that have a node
-    for name, found in find_unreadable_goals(cluster, inputs.loaded.policy).items():
+    for name, found in find_unreadable_objectives(cluster, inputs.loaded.policy).items():
         if name in workload_names or not pod_names.isdisjoint(found.pods):
             inputs.missing[f"the objective of {name}"] = found.problem

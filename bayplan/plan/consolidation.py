@@ -7,8 +7,8 @@ from typing import Final
 
 from bayplan.explain.printing import columns
 from descheduler.consolidation.dry_run import consolidation_as_dict
-from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.workload import READY_FLOOR
+from policies.eviction.checks.storage import LOCAL_STORAGE
+from policies.eviction.checks.workload import READY_FLOOR
 from policies.model.policy import Policy
 from policies.model.presets import DEFAULT_PRESET
 from policies.values.cluster import Cluster
@@ -77,11 +77,11 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
     yield from _table("Nodes that could go, cheapest to empty first", head, nodes, most)
     yield from _table("Moves, in order", ("pod", "from", "to", "note"), [*map(_move_row, answer.moves)], most)
     if large:
-        rails = [
-            (rail, str(len(pins)), str(sum(alone for *_, alone in pins)), _describe_pin(pins[0][1]))
-            for rail, pins in pins_by_rail(answer).items()
+        checks = [
+            (check, str(len(pins)), str(sum(alone for *_, alone in pins)), _describe_pin(pins[0][1]))
+            for check, pins in pins_by_check(answer).items()
         ]
-        yield from _table("Safety checks that keep nodes", ("check", "nodes", "by it alone", "such as"), rails)
+        yield from _table("Safety checks that keep nodes", ("check", "nodes", "by it alone", "such as"), checks)
     else:
         yield from _table("Pods that keep their nodes", ("node", "pod", "check", "why"), [*_pin_rows(answer)])
     head = ("nodes", "reason", "such as" if large else "why")
@@ -128,10 +128,10 @@ def _move_row(move: Move) -> tuple[str, ...]:
 
 def _advice(answer: Consolidation, policy: Policy) -> Iterator[str]:
     """Yield the settings that lift the most common pins, and a way to count load if it was not measured."""
-    rails = {pin.rail for stay in answer.stays.values() for pin in stay.pins if pin.lasting and not answer.gains}
-    if READY_FLOOR in rails and not policy.eviction.surge.enabled:
+    checks = {pin.check for stay in answer.stays.values() for pin in stay.pins if pin.lasting and not answer.gains}
+    if READY_FLOOR in checks and not policy.eviction.surge.enabled:
         yield f"eviction.surge lets the single replica of a Deployment move. The preset {DEFAULT_PRESET} enables it"
-    if LOCAL_STORAGE in rails:
+    if LOCAL_STORAGE in checks:
         yield f"The pod annotation {SAFE_VOLUMES} names the emptyDirs that may be lost"
     if answer.moves and not answer.by_load:
         yield "To count load, let Bayplan measure it, or save `nodemetrics,podmetrics` too. The policy needs signals"
@@ -161,27 +161,27 @@ def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
         yield f"Under plan.consolidation.limits, the moves would take {format_duration(answer.duration)} or more"
 
 
-def pins_by_rail(answer: Consolidation) -> dict[str, list[tuple[str, Pin, bool]]]:
-    """Return the nodes that each rail pins, each with one of its pins and whether no other rail pins it.
+def pins_by_check(answer: Consolidation) -> dict[str, list[tuple[str, Pin, bool]]]:
+    """Return the nodes that each check pins, each with one of its pins and whether no other check pins it.
 
-    The rail that pins the most nodes comes first.
+    The safety check that pins the most nodes comes first.
     """
     found = defaultdict(list)
     for name, stay in answer.stays.items():
-        first = {pin.rail: pin for pin in reversed(stay.pins)}
-        for rail, pin in first.items():
-            found[rail].append((name, pin, len(first) == 1))
+        first = {pin.check: pin for pin in reversed(stay.pins)}
+        for check, pin in first.items():
+            found[check].append((name, pin, len(first) == 1))
     return dict(sorted(found.items(), key=lambda pair: (-len(pair[1]), pair[0])))
 
 
 def _pin_rows(answer: Consolidation) -> Iterator[tuple[str, ...]]:
-    """Yield a row for each node and rail."""
+    """Yield a row for each node and safety check."""
     for name, stay in answer.stays.items():
-        counts = Counter(pin.rail for pin in stay.pins)
+        counts = Counter(pin.check for pin in stay.pins)
         for pin in stay.pins:
-            if count := counts.pop(pin.rail, 0):
+            if count := counts.pop(pin.check, 0):
                 more = f" and {count - 1} more" if count > 1 else ""
-                yield name, pin.pod + more, pin.rail + ("" if pin.lasting else " (for now)"), pin.message
+                yield name, pin.pod + more, pin.check + ("" if pin.lasting else " (for now)"), pin.message
 
 
 def _stay_rows(answer: Consolidation, *, grouped: bool) -> Iterator[tuple[str, ...]]:

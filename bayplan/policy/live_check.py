@@ -16,10 +16,10 @@ from bayplan.cluster.signals import NO_CREDENTIALS, NoExtenderError, ask_for_sco
 from bayplan.doctor.findings import Finding, Severity
 from bayplan.exits import BadPolicy, Exit, require_listed
 from bayplan.explain.load import measured_scores
+from bayplan.objectives.findings import objective_findings
+from bayplan.objectives.probes import ANNOTATED_KINDS, ObjectiveProbes, probe_objectives, read_services
 from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.policy.choice import NoInstalledPolicy, installed_policy
-from bayplan.slo.findings import objective_findings
-from bayplan.slo.probes import ANNOTATED_KINDS, ObjectiveProbes, probe_objectives, read_services
 from bayplan.tables import console
 from bayplan.terminal import echo
 from policies.model.fields import duration_text

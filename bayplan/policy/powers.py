@@ -7,15 +7,15 @@ from typing import Any, Final
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.model.rules.objectives import ObjectivesRule
+from policies.rules.objectives import soft_slo
 from policies.rules.registry import Rule, rules_for
-from policies.rules.slo import soft_slo
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action
 
 _NOWHERE: Final = "nowhere"
 _OFF: Final = "off"
 _ANY_POD: Final = "pods of any scheduler"
-_FENCED: Final = {
+_RESTRICTED: Final = {
     True: "these rights can only undo Bayplan's own changes",
     False: "not to undoing, although the policy only observes: see docs/operate/security.md",
     None: "not checked; as the chart installs them, these rights can only undo Bayplan's own changes while it observes",
@@ -222,9 +222,13 @@ def describe_powers(powers: Mapping[str, Any]) -> list[str]:
     if off := [power["name"] for power in powers["powers"] if power["mode"] == _OFF]:
         lines.append(f"  {_OFF:<19}  {', '.join(off)}")
     if (granted := powers.get("rightsGranted")) is None:
-        return [*lines, f"  {'permissions needed':<19}  {_describe_rights(powers['rightsNeeded'])}", *_fence(powers)]
+        return [
+            *lines,
+            f"  {'permissions needed':<19}  {_describe_rights(powers['rightsNeeded'])}",
+            *_admission_policy(powers),
+        ]
     lines.append(f"  {'permissions granted':<19}  {_describe_rights(granted)}")
-    lines += _fence(powers)
+    lines += _admission_policy(powers)
     if lacking := _lacking_rights(powers):
         lines.append(f"  {'permissions lacking':<19}  {_describe_rights(lacking)}")
     return lines
@@ -247,23 +251,23 @@ def _lacking_rights(powers: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     return [needed for needed in powers["rightsNeeded"] if not any(_covers(given, needed) for given in granted)]
 
 
-def _fence(powers: Mapping[str, Any]) -> list[str]:
+def _admission_policy(powers: Mapping[str, Any]) -> list[str]:
     """Say whether the rights of a Bayplan that observes are narrowed to undoing, or to which lists they are."""
     if lists := powers.get("fence"):
         uses = (("moves", lists["enforce"]), ("drains", lists["drains"]))
         admitted = "".join(f"{use} in {', '.join(names)}; " for use, names in uses if names)
-        summary = f"to {admitted}elsewhere to undoing" if admitted else _FENCED[True]
+        summary = f"to {admitted}elsewhere to undoing" if admitted else _RESTRICTED[True]
         return [
             f"  {'restricted':<19}  {summary}",
             *(f"  {'mismatch':<19}  {disagreement}" for disagreement in lists["disagreements"]),
         ]
     granted = powers.get("rightsGranted")
     needed = powers["rightsNeeded"]
-    fenced = powers.get("onlyUndoing")
+    restricted = powers.get("onlyUndoing")
     observes = all(right["right"] != _EVICT.words for right in needed)
-    if not (needed if granted is None else granted) or not (fenced or observes):
+    if not (needed if granted is None else granted) or not (restricted or observes):
         return []
-    return [f"  {'restricted':<19}  {_FENCED[fenced]}"]
+    return [f"  {'restricted':<19}  {_RESTRICTED[restricted]}"]
 
 
 def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:

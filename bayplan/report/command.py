@@ -17,13 +17,13 @@ from bayplan.report.moves import MoveHistory
 from bayplan.report.period import parse_since, period_in
 from bayplan.report.printing import report_html, report_lines
 from bayplan.terminal import echo, echo_document
-from descheduler.ledger.store import LedgerStore, LedgerUnreadable
+from descheduler.records.store import RecordStore, RecordsUnreadable
 from descheduler.reporting import reporter
 from policies.totals.wording import USUAL_DAYS
 from sources.kube.api import Forbidden
 from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import get_page
-from sources.kube.report.slo_limits import decode_tolerances
+from sources.kube.report.objective_limits import decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS
 from sources.output_files import write_whole
 
@@ -80,10 +80,10 @@ def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace:
 def _read_history(installation: InstallationReader, stored: Mapping[str, Any]) -> MoveHistory:
     """Read the EvictionRecords. The totals are worth showing without them, so a failure is only noted."""
     namespace = installation.namespace
-    store = LedgerStore(installation.api, namespace=namespace, writer="", clock=installation.clock)
+    store = RecordStore(installation.api, namespace=namespace, writer="", clock=installation.clock)
     try:
         return MoveHistory(records=store.read().records, services=decode_tolerances(stored).services)
-    except LedgerUnreadable as error:
+    except RecordsUnreadable as error:
         if isinstance(error.__cause__, Forbidden):
             return MoveHistory(why_unread=f"you may not list evictionrecords in the namespace {namespace}")
         return MoveHistory(why_unread=str(error))

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from policies.eviction.benefit import describe_effect, verdict_of
-from policies.rules.slo.backoff import service_keys
+from policies.rules.objectives.backoff import service_keys
 from policies.totals.moves import count_moves
 from policies.totals.wording import Balance, in_utc
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verdict

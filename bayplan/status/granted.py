@@ -43,7 +43,7 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
         return None
 
 
-def is_fenced_to_observe(installation: InstallationReader) -> bool | None:
+def is_restricted_to_observe(installation: InstallationReader) -> bool | None:
     """Return whether the API server lets Bayplan only undo its changes, or None if that cannot be read."""
     try:
         reach = read_reach(installation)
@@ -52,7 +52,7 @@ def is_fenced_to_observe(installation: InstallationReader) -> bool | None:
     return reach is not None and reach.only_undoing
 
 
-def fenced_lists(installation: InstallationReader, policy: Policy) -> dict[str, list[str]] | None:
+def admitted_lists(installation: InstallationReader, policy: Policy) -> dict[str, list[str]] | None:
     """Return the fence's lists, and where the policy's differ. None if it is not in force, or cannot be read."""
     try:
         reach = read_reach(installation)

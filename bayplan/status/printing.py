@@ -11,8 +11,8 @@ from bayplan.explain.printing import service_cells
 from bayplan.policy.powers import describe_power_troubles, describe_powers
 from bayplan.status import layout
 from bayplan.status.layout import Entry, Section
-from policies.eviction.rails.cluster import PAUSED
-from policies.eviction.rails.order import RAIL_NAMED
+from policies.eviction.checks.cluster import PAUSED
+from policies.eviction.checks.order import CHECK_NAMED
 from policies.totals.wording import Balance
 from policies.values.formatting import format_count, format_duration, format_share, name_some, printable, shorten
 from policies.values.messages import naming
@@ -143,7 +143,7 @@ def _cycle_summary(run: _Json, refusals: Sequence[_Json], *, is_move_due: bool) 
     if run["candidates"]:
         return f"considered {format_count(run['candidates'], 'pod')}, but none may move"
     checks = {refusal["rail"] for refusal in refusals if refusal["lastCycle"]}
-    if checks & RAIL_NAMED.keys():
+    if checks & CHECK_NAMED.keys():
         return "no pod moved, because of the pause" if checks == {PAUSED} else "safety checks let no pod move"
     # A cycle that was blocked, or that lacked data, cannot tell whether a move is needed.
     if checks or run["troubles"]:

@@ -32,22 +32,22 @@ from bayplan.explain.load import (
 from bayplan.policy.powers import powers_of
 from bayplan.report.period import period_in
 from bayplan.status.granted import (
+    admitted_lists,
     enrolled_namespaces,
-    fenced_lists,
     granted_rights,
-    is_fenced_to_observe,
+    is_restricted_to_observe,
     steered_namespaces,
 )
 from bayplan.status.moves import describe_moves, describe_plan
-from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.plans.store import PlanStore
+from descheduler.records.store import RecordStore, RecordsUnreadable
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import describe_budgets, describe_rule_budgets
 from policies.buoyancy.saturation import above
 from policies.drains.eligibility import find_drain_halt
-from policies.eviction.rails.limits import urgent_part
+from policies.eviction.checks.limits import urgent_part
 from policies.explain.situation import Situation
 from policies.explain.waiting import MOST_SUBJECTS, list_cluster_waits
 from policies.model.policy import Policy
@@ -65,7 +65,7 @@ from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import MalformedObject, rfc3339, unix_seconds_or_none
 from sources.kube.extender_proxy import get_page
 from sources.kube.related import ObjectQuery, RelatedObjects
-from sources.kube.report.slo_limits import decode_tolerances, describe_lack_of_room
+from sources.kube.report.objective_limits import decode_tolerances, describe_lack_of_room
 from sources.kube.report.waiting import decode_reported
 
 # The state of a descheduler that is not running and will not be started, whatever it last reported.
@@ -107,12 +107,12 @@ class StatusReader:
         if services == [] and policy is None and state["state"] in {None, _NOT_RUNNING}:
             return None  # `helm uninstall` keeps the report
         records = self._part("moves", self._records)
-        fenced = is_fenced_to_observe(installation)
-        if fenced and policy and policy.acts and state["state"] in {State.ACTING, State.RESTING}:
+        restricted = is_restricted_to_observe(installation)
+        if restricted and policy and policy.acts and state["state"] in {State.ACTING, State.RESTING}:
             state |= {"state": State.NO_RIGHT_TO_EVICT, "cause": STILL_OBSERVING}  # the descheduler cannot read it
         single = policy and services and installation.makes_single_runs
         left_out = self._inputs.loaded.left_out_of_single_runs if single else ""
-        fence = {"onlyUndoing": fenced, "fence": policy and fenced_lists(installation, policy)}
+        admission_policy = {"onlyUndoing": restricted, "fence": policy and admitted_lists(installation, policy)}
         period = period_in(stored or {}, now=now)
         idle = find_idle(installation)
         load = None if policy is None else self._part("hot nodes", lambda: self._load(policy, report or {}))
@@ -132,7 +132,7 @@ class StatusReader:
             "services": services,
             "leftOut": left_out or None,
             "judgedBy": policy and self._inputs.chosen.as_json(),
-            "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | fence,
+            "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | admission_policy,
             "load": load,
             "objectives": self._objectives(stored or {}, policy, records or (), now=now),
             "moves": None if records is None else describe_moves(records, acting=bool(policy and policy.moves_pods)),
@@ -155,7 +155,7 @@ class StatusReader:
             return read()
         except Unauthorized:
             raise
-        except (ApiError, MalformedObject, LedgerUnreadable, LoadUnreadableError) as error:
+        except (ApiError, MalformedObject, RecordsUnreadable, LoadUnreadableError) as error:
             self._missing[name] = _brief(str(error))
         except click.ClickException as error:  # about the policy
             self._missing[name] = _brief(self._inputs.missing.get(name, error.message.partition("\n")[0]))
@@ -170,7 +170,7 @@ class StatusReader:
     def _records(self) -> tuple[EvictionRecord, ...]:
         api = self._installation.api
         clock = self._installation.clock
-        return LedgerStore(api, namespace=self._namespace, writer="", clock=clock).read().records
+        return RecordStore(api, namespace=self._namespace, writer="", clock=clock).read().records
 
     def _pause(self) -> Pause | None:
         lease = self._installation.find(leases.leases_path(self._namespace, leases.PAUSE))
@@ -437,15 +437,15 @@ def _budgets(policy: Policy, records: Sequence[EvictionRecord], now: float) -> l
 
 
 def _refusals(report: Json) -> list[Json]:
-    """Return how often each rail refused in the last cycle and in all cycles, the most frequent first."""
+    """Return how often each safety check refused in the last cycle and in all cycles, the most frequent first."""
     run = report.get("lastRun") or {}
     totals = dict(_counts_under("refusals/", report.get("totals") or {}))
     last = run.get("refusals") or {}
     examples = {decision["rail"]: decision for decision in reversed(run.get("decisions") or ()) if "rail" in decision}
-    rails = sorted({*totals, *last}, key=lambda rail: (-last.get(rail, 0), -totals.get(rail, 0), rail))
+    checks = sorted({*totals, *last}, key=lambda check: (-last.get(check, 0), -totals.get(check, 0), check))
     return [
-        {"rail": rail, "lastCycle": last.get(rail, 0), "total": totals.get(rail, 0), "example": examples.get(rail)}
-        for rail in rails
+        {"rail": check, "lastCycle": last.get(check, 0), "total": totals.get(check, 0), "example": examples.get(check)}
+        for check in checks
     ]
 
 

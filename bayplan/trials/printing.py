@@ -185,7 +185,7 @@ def _total_text(key: str, value: float | None) -> str:
     return f"{value / 60:.1f}" if "minutes" in _TOTALS[key] else str(math.ceil(value))
 
 
-def _refusals_by_rail(outcome: TrialOutcome) -> Counter[str]:
+def _refusals_by_check(outcome: TrialOutcome) -> Counter[str]:
     return Counter(refusal.rail for refusal in outcome.refusals.values())
 
 
@@ -217,7 +217,7 @@ def _outcome_as_dict(outcome: TrialOutcome) -> dict[str, Any]:
         },
         "evictions": [_eviction_as_dict(eviction, outcome) for eviction in outcome.evictions],
         "heldEvictions": [_hold_as_dict(hold, outcome) for hold in outcome.holds.values()],
-        "refusalsByRail": _refusals_by_rail(outcome),
+        "refusalsByRail": _refusals_by_check(outcome),
         "refusals": [*map(asdict, outcome.refusals.values())],
         "plans": [{"at": outcome.elapsed(plan.started_at), **plan_as_dict(plan)} for plan in outcome.plans.values()],
         "whyNoPlan": outcome.no_plan or None,
@@ -281,11 +281,11 @@ def print_report(report: TrialReport, out: Console) -> None:
 def _totals_table(outcomes: Sequence[TrialOutcome]) -> Table:
     columns = (Column(Text(outcome.name), justify="right", overflow="fold") for outcome in outcomes)
     table = Table("", *columns, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
-    rails = [*map(_refusals_by_rail, outcomes)]
+    checks = [*map(_refusals_by_check, outcomes)]
     for row in total_rows(outcomes):
         table.add_row(*row)
-    for rail in sorted({rail for refusals in rails for rail in refusals}):
-        table.add_row(f"blocked by {rail}", *(str(refusals[rail]) for refusals in rails))
+    for check in sorted({check for refusals in checks for check in refusals}):
+        table.add_row(f"blocked by {check}", *(str(refusals[check]) for refusals in checks))
     return table
 
 

@@ -13,7 +13,7 @@ from descheduler.consolidation.search import ConsolidationInput, find_consolidat
 from descheduler.consolidation.surge_checks import find_checking_surges_last
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.problem.by_purpose import SolveInput
-from descheduler.plans.problem.slo_limits import limit_steps
+from descheduler.plans.problem.objective_limits import limit_steps
 from descheduler.plans.requests import StopOnRequest
 from descheduler.plans.solve.request_solver import RequestSolver
 from descheduler.solver.consolidation.problem import Consolidation as Solved
@@ -239,4 +239,4 @@ def to_report(answer: Consolidation, policy: Policy) -> ConsolidationReport:
 def _staying_node(name: str, stay: Stay) -> StayingNode:
     if not stay.pins:
         return StayingNode(name=name, reason=str(stay.reason), message=stay.message)
-    return StayingNode(name=name, reason=stay.pins[0].rail, message=stay.pins[0].message, pod=stay.pins[0].pod)
+    return StayingNode(name=name, reason=stay.pins[0].check, message=stay.pins[0].message, pod=stay.pins[0].pod)

@@ -278,7 +278,7 @@ def _refusals(survey: Survey) -> Iterator[_Objection]:
     yield _Objection(StayReason.CONSTRAINT, "it is to be emptied too", named(going))
     yield _Objection(StayReason.CONSTRAINT, "a lowNodeUtilization rule evens it out", named(survey.refusing - going))
     yield _Objection(StayReason.CONSTRAINT, "it is left out or out of service", named(survey.out_of_service))
-    yield _lacks_headroom(survey, named(survey.load.congested | survey.load.overloaded(survey.coming)))
+    yield _lacks_headroom(survey, named(survey.load.overloaded | survey.load.overloaded_by(survey.coming)))
     yield _Objection(StayReason.CONSTRAINT, "an autoscaler wants to remove it", ~survey.serving)
     yield _Objection(StayReason.HEADROOM, "its load is not measured", named(survey.load.unmeasured))
 

@@ -19,6 +19,7 @@ from descheduler.reporting.events import EventWriter, about_node
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
 from policies.consolidation.immovable import goes_with_node
+from policies.consolidation.objective_misses import Miss, MissTracker
 from policies.consolidation.quiet import Trouble
 from policies.consolidation.reopening import (
     Opening,
@@ -30,7 +31,6 @@ from policies.consolidation.reopening import (
     why_halted,
     why_overdue,
 )
-from policies.consolidation.slo_misses import Miss, MissTracker
 from policies.model.policy import Policy
 from policies.values.cluster import NODES, PODS, Cluster, Node, is_closed, why_unusable
 from policies.values.formatting import format_count
@@ -63,7 +63,7 @@ _WARNINGS: Final = frozenset({OpenCause.NOT_REMOVED, OpenCause.NOT_EMPTIED})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class HandoverDependencies:
+class ClosedNodeDependencies:
     """The collaborators of a `ClosedNodeController`. A single run has no `watch`."""
 
     api: KubeApi
@@ -92,7 +92,7 @@ class ClosedNodeController:
     the autoscaler.
     """
 
-    def __init__(self, deps: HandoverDependencies) -> None:
+    def __init__(self, deps: ClosedNodeDependencies) -> None:
         self._deps = deps
         self._identity = f"{deps.namespace}/{deps.holder}"
         self.disturbances = {_OPENED: -math.inf}

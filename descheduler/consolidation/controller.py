@@ -18,13 +18,13 @@ from descheduler.plans.problem.by_purpose import SolveInput
 from descheduler.plans.solve.measured_use import pods_concerned
 from descheduler.plans.solve.request_solver import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver
 from policies.consolidation.batches import group_by_node, next_moves, outstanding, own_moves, seconds_needed
+from policies.consolidation.objective_misses import pod_that_needs
 from policies.consolidation.pins import UNMEASURED
 from policies.consolidation.quiet import unquiet_nodes
-from policies.consolidation.slo_misses import pod_that_needs
 from policies.consolidation.spare_room import FreeRoom, free_room
+from policies.eviction.checks.order import cluster_halts
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import UNKNOWN_LOAD
-from policies.eviction.rails.order import cluster_halts
 from policies.eviction.steering import why_plans_would_miss
 from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.model.fields import duration_text
@@ -52,7 +52,7 @@ What to do: No action is needed.
 SINGLE_RUN: Final = "a single run closes no node, because it could not open it again in time; run a Deployment"
 NO_RIGHT: Final = "the descheduler may not taint nodes: write `enabled: true` under `consolidation` into values.yaml"
 
-_CHECK_EVERY: Final = 60.0  # seconds, while the same rails hold the moves back, or none is left
+_CHECK_EVERY: Final = 60.0  # seconds, while the same safety checks hold the moves back, or none is left
 _RETRY_FORBIDDEN: Final = 300.0
 _MOST_TRIED: Final = 10  # nodes of an answer; each costs a check of the whole cluster
 _MOST_NAMED: Final = 200  # pods; few enough to be queried by name
@@ -75,7 +75,7 @@ class Consolidator:
     _moves: dict[str, tuple[Move, ...]] = field(default_factory=dict)
     _doubted_at: dict[str, float] = field(default_factory=dict)
     _planned: str = ""  # the node that the last plan was for
-    _waits_for: tuple[str, ...] = ()  # the rails that hold the next moves back
+    _waits_for: tuple[str, ...] = ()  # the safety checks that hold the next moves back
     _failures: int = 0
     _checked_at: float = -math.inf
     _forbidden_until: float = -math.inf
@@ -150,7 +150,7 @@ class Consolidator:
         if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
             refusal = self._check(solver, question, self._moves, self._when_found)
-            if refusal is not None and refusal.rail == UNKNOWN_LOAD:
+            if refusal is not None and refusal.check == UNKNOWN_LOAD:
                 return _waiting(f"a closed node waits: {refusal.message}")
             if refusal is not None:
                 repaired = self._repair(solver, self._with_named_pods(solver, question))
@@ -183,7 +183,7 @@ class Consolidator:
                     node=name,
                 )
             elif found.refusal is not None:
-                self._waits_for += (found.refusal.rail,)
+                self._waits_for += (found.refusal.check,)
                 waiting = waiting or _waiting(f"{name} is not empty yet: {found.refusal}")
         return waiting
 
@@ -236,7 +236,7 @@ class Consolidator:
         for name, since in self._doubted_at.items():
             stay = answer.stays.get(name)
             pins = () if stay is None else stay.pins
-            if at - since >= _CHECK_EVERY or any(pin.lasting and pin.rail not in _DEPEND_ON_LOAD for pin in pins):
+            if at - since >= _CHECK_EVERY or any(pin.lasting and pin.check not in _DEPEND_ON_LOAD for pin in pins):
                 self._give_up(name, "no moves were found" if stay is None else stay.message)
         return not self._doubted_at
 
@@ -301,7 +301,7 @@ class Consolidator:
                 reasons.append(f"{name} stays open: {why}")
             elif (refusal := self._check(solver, question, self._moves | {name: moves})) is None:
                 return self._close(solver, context, name, moves)
-            elif refusal.rail == UNKNOWN_LOAD:
+            elif refusal.check == UNKNOWN_LOAD:
                 return _waiting(f"{name} stays open: {refusal.message}")
             else:
                 reasons.append(f"the moves that empty {name} are outdated")

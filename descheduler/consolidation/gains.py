@@ -14,23 +14,23 @@ from policies.model.fields import duration_text
 from policies.values.consolidation import Consolidation, PinGain, Remedy
 from policies.values.pods import Pod
 
-_MOST_RAILS: Final = 4  # that are tried alone
+_MOST_CHECKS: Final = 4  # that are tried alone
 _MANY_PODS: Final = 2_000  # with more, only the lifting of all pins is tried
 _TIME_LIMIT: Final = 2.0  # seconds for each search
 
 
 def find_gains(question: ConsolidationInput, answer: Consolidation, stop: Stop) -> tuple[PinGain, ...]:
-    """Return what lifting each rail's pins would gain over `answer`, and then all of them if that gains still more."""
+    """Return what lifting each check's pins would gain over `answer`, and then all of them if that gains still more."""
     pods = question.context.cluster.pods
     remedies = Remedies(under_consolidation(question.context))
     every: dict[str, Remedy] = {}
-    by_rail: dict[str, dict[str, Remedy]] = defaultdict(dict)
+    by_check: dict[str, dict[str, Remedy]] = defaultdict(dict)
     for stay in answer.stays.values():
         found = _remedies_for_all([pods[pin.uid] for pin in stay.pins], remedies)
         every |= found
-        if found and len(rails := {"" if found[pin.uid].by_drain else pin.rail for pin in stay.pins}) == 1:
-            by_rail[rails.pop()] |= found
-    parts = sorted(by_rail.values(), key=len, reverse=True)[: _MOST_RAILS if len(pods) <= _MANY_PODS else 0]
+        if found and len(checks := {"" if found[pin.uid].by_drain else pin.check for pin in stay.pins}) == 1:
+            by_check[checks.pop()] |= found
+    parts = sorted(by_check.values(), key=len, reverse=True)[: _MOST_CHECKS if len(pods) <= _MANY_PODS else 0]
     tried = (_search(part, question, stop) for part in parts if len(part) < len(every))
     gains = sorted((gain for gain in tried if _exceeds(gain, answer.saving)), key=lambda gain: gain.saving)
     if every and _exceeds(whole := _search(every, question, stop), gains[-1].saving if gains else answer.saving):

@@ -86,7 +86,7 @@ class PeakLoad:
     """The load of a cluster if every workload reached its highest use of the last day at once.
 
     `in_force` is False if only requests count. Otherwise `unmeasured` has the nodes whose load is unknown, and
-    `unknown` the UIDs of the pods for which there is neither a measurement nor a request. `congested` nodes refuse
+    `unknown` the UIDs of the pods for which there is neither a measurement nor a request. `overloaded` nodes refuse
     new pods today.
     """
 
@@ -101,7 +101,7 @@ class PeakLoad:
         self.unmeasured = frozenset(context.cluster.nodes.keys() - known if self.in_force else ())
         least = policy.buoyancy.filter_below
         ratings = {name: rate_node(standing, filter_below=least) for name, standing in standings.items()}
-        self.congested = frozenset(name for name, rating in ratings.items() if rating.below is not None)
+        self.overloaded = frozenset(name for name, rating in ratings.items() if rating.below is not None)
         self.unknown: set[str] = set()
         self._peaks = [
             self._of_resource(name, Anchors(signal.zero, signal.full))
@@ -152,7 +152,7 @@ class PeakLoad:
             return known
         return max(self._measured.use_of(pod, peaks.resource), amount(pod.requests, peaks.resource))
 
-    def overloaded(self, coming: Sequence[Pod]) -> set[str]:
+    def overloaded_by(self, coming: Sequence[Pod]) -> set[str]:
         """Return the nodes that would lack headroom at their peak even if no pod were moved to them."""
         return {node for spare in self.spare(coming) for node, left in spare.items() if left < 0}
 

@@ -14,7 +14,7 @@ from descheduler.consolidation.survey import Survey
 from descheduler.plans.problem import constraints
 from descheduler.plans.problem.builder import item_of
 from descheduler.plans.problem.items import Amounts, ProblemLayout, ResourceDemand, grown_resources, replacement_amounts
-from descheduler.plans.problem.slo_limits import ServiceLimits
+from descheduler.plans.problem.objective_limits import ServiceLimits
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin
 from descheduler.solver.problem import Problem, Site
 from policies.eviction.verdict.intents import CONSOLIDATE, Intent
@@ -140,7 +140,7 @@ def _placement_problem(
 
 
 def _sites(survey: Survey, amounts: Amounts, requested: Sequence[str | None], allowed: Mask) -> Iterator[Site]:
-    refusing = survey.refusing | survey.load.overloaded(survey.coming)
+    refusing = survey.refusing | survey.load.overloaded_by(survey.coming)
     for row, node in enumerate(survey.occupancy.rows.nodes):
         reserved = survey.reserved.get(node.name, NOTHING)
         yield Site(

@@ -37,7 +37,7 @@ def check_moves(
     measured: LoadMeasurements,
     when_found: spare_room.FreeRoom | None = None,
 ) -> Refusal | None:
-    """Return why `moves`, in this order, no longer empty `nodes` safely, or None. A refusal's rail is a `StayReason`.
+    """Return why `moves`, in this order, no longer empty `nodes` safely, or None. A refusal's check is a `StayReason`.
 
     `context` has the policy's ordinary limits. Nodes that are gone, and moves of pods that have left or are leaving,
     are skipped. `when_found` is the free room before the first move: spare room that was lacking then is not demanded

@@ -10,7 +10,7 @@ from descheduler.consolidation.causes import NO_PLAN, breaks_constraint, find_ca
 from descheduler.consolidation.problem import PosedConsolidation, pose
 from descheduler.consolidation.survey import ConsolidationInput, Survey
 from descheduler.consolidation.tie_breaking import break_ties
-from descheduler.plans.problem.slo_limits import ServiceLimits
+from descheduler.plans.problem.objective_limits import ServiceLimits
 from descheduler.solver.consolidation import problem as solved
 from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
 from descheduler.solver.consolidation.solving import Consolidating, consolidate

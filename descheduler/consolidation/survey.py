@@ -24,8 +24,8 @@ from policies.consolidation.nodes import (
     why_too_full,
 )
 from policies.consolidation.pins import UNMEASURED, PinFinder, can_wait_for, is_leaving, pin_by
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import WorkloadOnNode
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.values.consolidation import Pin, Remedy, Stay, StayReason
 from policies.values.evictions import Refusal
@@ -63,7 +63,7 @@ def pinned(pins: Collection[Pin]) -> Stay:
     """Return the reason for a node to stay that some pods give."""
     first, *others = ordered = sorted(pins, key=lambda pin: (not pin.lasting, pin.pod))
     more = f" (and {len(others)} more)" if others else ""
-    message = f"{first.pod}{more} pins it: {first.rail}: {first.message}"
+    message = f"{first.pod}{more} pins it: {first.check}: {first.message}"
     return Stay(reason=StayReason.PINNED, message=message, pins=tuple(ordered))
 
 
@@ -90,7 +90,7 @@ class Survey:
         nodes = context.cluster.nodes
         named = self.occupancy.rows.named
         leaving = {name for name, node in nodes.items() if is_deletion_candidate(node)} - question.must_empty
-        self.serving = ~named({*self.out_of_service, *leaving, *(self.load.congested - question.must_empty)})
+        self.serving = ~named({*self.out_of_service, *leaving, *(self.load.overloaded - question.must_empty)})
         evened_out = {name for name, node in nodes.items() if evened_out_by(node, context.policy)}
         self.refusing = {*evened_out, *question.avoid, *question.must_empty}
         self.pools = spare_room.find_pools(context, self.occupancy, among=self.serving)

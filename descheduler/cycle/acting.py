@@ -20,9 +20,9 @@ from descheduler.cycle.state import (
 )
 from descheduler.cycle.surges import CycleSurges
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
-from descheduler.ledger.store import Ledger
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
+from descheduler.records.store import RecordList
 from policies.eviction.reservations import reserve_destination
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
@@ -106,7 +106,7 @@ class MoveStarter:
     def _eviction_dependencies(self, state: CycleState, loaded: LoadedPolicy) -> EvictionDependencies:
         deps = self._deps
         return EvictionDependencies(
-            ledger_store=deps.ledger_store,
+            record_store=deps.record_store,
             leads=deps.leads,
             stopping=deps.stopping,
             outdated=partial(self._is_outdated, loaded),
@@ -137,8 +137,8 @@ class MoveStarter:
         """Return the check that each move must pass right before it starts, since the cluster may have changed."""
         signals = self._signals
 
-        def evaluate_again(cluster: Cluster, ledger: Ledger) -> CycleState:
-            fresh_state = signals.evaluate(cluster, ledger, loaded)
+        def evaluate_again(cluster: Cluster, record_list: RecordList) -> CycleState:
+            fresh_state = signals.evaluate(cluster, record_list, loaded)
             return signals.score_destinations(fresh_state, loaded)
 
         return Recheck(

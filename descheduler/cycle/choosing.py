@@ -19,9 +19,9 @@ from descheduler.cycle.state import (
     propose_for_unlisted,
 )
 from policies.eviction import choosing
+from policies.eviction.checks.workload import wait_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.observed_namespaces import listed_proposals, unlisted_proposals
-from policies.eviction.rails.workload import wait_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.beside_moves import PlanClaims
@@ -120,14 +120,14 @@ class MoveChooser:
 
     def _end_plan_if_in_the_way(self, claims: PlanClaims, outcomes: tuple[Outcome, ...], state: CycleState) -> None:
         """Ask the running plan to end, if it holds up a move that matters more."""
-        if held_up := claims.in_the_way_of(outcomes, state.standings, state.troubled):
+        if held_up := claims.in_the_way_of(outcomes, state.standings, state.recovering):
             self._deps.gate.ask_to_end(claims.plan.name, f"the move of {held_up.pod} by the rule {held_up.rule}")
 
 
 def _choose_single_moves(
     proposals: Sequence[Proposal], state: CycleState, context: EvictionContext, newest: NewestSamples | None
 ) -> tuple[Outcome, ...]:
-    outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
+    outcomes = choosing.choose(proposals, context, state.standings, state.recovering)
     # The newest samples may show that a node's load has ended, which calls its move off. That frees a destination and
     # a place in the limits, so the others are chosen again.
     while newest:
@@ -135,7 +135,7 @@ def _choose_single_moves(
         if not revised_proposals:
             break  # nothing was called off, so the outcomes stand
         proposals = revised_proposals
-        outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
+        outcomes = choosing.choose(proposals, context, state.standings, state.recovering)
     return outcomes
 
 

@@ -25,14 +25,14 @@ from descheduler.cycle.choosing import Choice, MoveChooser
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentController
 from descheduler.cycle.gates import lift_forgotten_gates
+from descheduler.cycle.objective_learning import ToleranceLearner
+from descheduler.cycle.objective_pacing import ObjectiveSearchPace
 from descheduler.cycle.past_moves import record_benefits, record_landings
 from descheduler.cycle.plan_requests import PlanRequester
 from descheduler.cycle.scored_nodes import ScoredNodes
 from descheduler.cycle.service_states import ServiceStates
 from descheduler.cycle.shared_signals import SharedSignals
 from descheduler.cycle.signals import CycleSignals
-from descheduler.cycle.slo_learning import ToleranceLearner
-from descheduler.cycle.slo_pacing import SloSearchPace
 from descheduler.cycle.state import (
     CycleState,
     Landed,
@@ -43,22 +43,22 @@ from descheduler.cycle.status import EvictionRight, automatic_stops, record_cycl
 from descheduler.cycle.stuck_nodes import StuckNodes
 from descheduler.cycle.surges import CycleSurges
 from descheduler.cycle.totals import TotalsCounter
-from descheduler.ledger.expiry import ExpiryClock
-from descheduler.ledger.store import Ledger, LedgerUnreadable, is_open, on_one_clock
 from descheduler.moves.evicting import EvictionAttempt
+from descheduler.records.expiry import ExpiryClock
+from descheduler.records.store import RecordList, RecordsUnreadable, is_open, on_one_clock
 from descheduler.reporting import decisions
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.totals import Count
 from policies.buoyancy.saturation import Measured
-from policies.consolidation.slo_misses import find_misses
+from policies.consolidation.objective_misses import find_misses
+from policies.eviction.checks.cluster import READABLE
 from policies.eviction.observed_namespaces import listed_refusals
-from policies.eviction.rails.cluster import READABLE
 from policies.explain.situation import find_overloads
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.placement.avoided_nodes import find_avoided_nodes
 from policies.rules.analysis import SignalAnalysis, overloaded_nodes
-from policies.rules.slo.replicas import cpu_use
+from policies.rules.objectives.replicas import cpu_use
 from policies.scope import uses_enrolment
 from policies.values.cluster import Cluster
 from policies.values.evictions import Outcome, Refusal, Scope
@@ -115,8 +115,8 @@ class Cycle:
         )
         self._right = EvictionRight(deps.api, deps.clock)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
-        self._slo_pace = SloSearchPace()
-        self._unlisted_slo_pace = SloSearchPace(for_unlisted=True)
+        self._objective_pace = ObjectiveSearchPace()
+        self._unlisted_objective_pace = ObjectiveSearchPace(for_unlisted=True)
         self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceLearner(deps.reporter)
         self._services = ServiceStates()
@@ -178,10 +178,10 @@ class Cycle:
         with self._timed("ledger"):
             # Surges that are under way need neither the snapshot nor signals. They advance first, so that a failure
             # to read those cannot hold them up.
-            ledger = self.moves.advance(self.settle())
+            record_list = self.moves.advance(self.settle())
 
         with self._timed("snapshot"):
-            cluster, known_ledger = on_one_clock(deps.clusters.snapshot(), ledger)
+            cluster, known_records = on_one_clock(deps.clusters.snapshot(), record_list)
             snapshot_taken = deps.clock.monotonic()
             self._clean_up_pods(cluster, policy)
             cluster = self._complete_snapshot(cluster, policy)
@@ -194,7 +194,7 @@ class Cycle:
             self._stuck = StuckNodes(loaded.hash) if policy.skips_stuck_nodes else None
         state = self._signals.evaluate(
             cluster,
-            known_ledger,
+            known_records,
             loaded,
             age=deps.clock.monotonic() - snapshot_taken,
             pace=partial(self._pace_misses, loaded=loaded),
@@ -203,22 +203,22 @@ class Cycle:
         return replace(state, controls=controls, lookups=self.moves.surge_runner)
 
     def _pace_misses(self, seen: SignalAnalysis, loaded: LoadedPolicy) -> SignalAnalysis:
-        """A search for the cause of missed SLOs takes many queries, so not every cycle makes one."""
+        """A search for the cause of missed objectives takes many queries, so not every cycle makes one."""
         policy = loaded.policy
         return replace(
             seen,
-            examines_misses=not policy.protects_services or self._slo_pace.are_due(seen, loaded),
-            examines_unlisted_misses=not policy.observes_others or self._unlisted_slo_pace.are_due(seen, loaded),
+            examines_misses=not policy.protects_services or self._objective_pace.are_due(seen, loaded),
+            examines_unlisted_misses=not policy.observes_others or self._unlisted_objective_pace.are_due(seen, loaded),
         )
 
-    def settle(self) -> Ledger | LedgerUnreadable:
+    def settle(self) -> RecordList | RecordsUnreadable:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
-        ledger_store = self._deps.ledger_store
+        record_store = self._deps.record_store
         try:
-            return ledger_store.settle(
-                ledger_store.read_again(), runs=partial(evictor.recorded_pod_runs, self._deps.api)
+            return record_store.settle(
+                record_store.read_again(), runs=partial(evictor.recorded_pod_runs, self._deps.api)
             )
-        except LedgerUnreadable as error:
+        except RecordsUnreadable as error:
             return error
 
     def _is_idle(self, pod: Pod, now: float) -> bool:
@@ -265,7 +265,7 @@ class Cycle:
         self._tell_consolidation(state, run.choice.outcomes + run.passed_over)
 
     def _tell_consolidation(self, state: CycleState, outcomes: tuple[Outcome, ...]) -> None:
-        """Name the services whose missed SLOs hold consolidation up, and the pods that need a node it has closed."""
+        """Name the services whose misses hold consolidation up, and the pods that need a node it has closed."""
         deps = self._deps
         policy = state.policy
         if deps.tell_misses is not None:
@@ -274,10 +274,10 @@ class Cycle:
                 deps.tell_misses(find_misses(analysis.cluster, analysis.tolerances, cpu_use(analysis.saturation)))
             else:
                 deps.tell_misses(())
-        if deps.tell_handover is not None:
+        if deps.tell_node_closer is not None:
             rules = (outcome.proposal.rule for outcome in outcomes)
             urgent_rules = {rule for rule in rules if not policy.urgency_of(rule).can_wait}
-            deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent_rules))
+            deps.tell_node_closer(state.cluster, stranded_pods(outcomes, state.recovering, urgent_rules))
 
     # ------------------------------------------------------------------ act
 
@@ -285,7 +285,7 @@ class Cycle:
         """End the surges that are no longer needed, start the chosen moves, and follow the new surges from now on."""
         state = run.state
         with self._timed("act"):
-            self.moves.end_needless(state.cluster, state.ledger)
+            self.moves.end_needless(state.cluster, state.record_list)
             run.attempts = self._starter.start(run.choice.outcomes, state, run.loaded, at=run.began, patience=patience)
         self.moves.follow(attempt.record for attempt in run.attempts if attempt.record is not None)
 
@@ -348,10 +348,10 @@ class Cycle:
         outcomes = run.choice.outcomes
         unlisted_outcomes = run.unlisted_outcomes
         if run.loaded.policy.protects_services:
-            # A cycle that skipped the search for missed SLOs repeats the last refusals, or they would seem resolved.
-            outcomes = self._slo_pace.add_to(outcomes, state, run.loaded)
+            # A cycle that skipped the search for misses repeats the last refusals, or they would seem resolved.
+            outcomes = self._objective_pace.add_to(outcomes, state, run.loaded)
             unlisted_state = replace(state, for_unlisted=True)
-            unlisted_outcomes = self._unlisted_slo_pace.add_to(unlisted_outcomes, unlisted_state, run.loaded)
+            unlisted_outcomes = self._unlisted_objective_pace.add_to(unlisted_outcomes, unlisted_state, run.loaded)
 
         self._services.update(None if state.mixed else state.analysis, use=self._tolerances.use)
         attempts = run.attempts + run.unlisted_attempts

@@ -4,15 +4,15 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.requests import PlanRequest
+from descheduler.records.store import RecordStore
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
-from policies.consolidation.slo_misses import Miss
+from policies.consolidation.objective_misses import Miss
 from policies.model.loading import LoadedPolicy
 from policies.rules.registry import RULES, Rule
 from policies.values.cluster import Cluster
@@ -41,15 +41,15 @@ class CycleDependencies:
     `gate` lets single moves and the running plan claim in turn.
 
     `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
-    planner. `tell_handover` passes on the snapshot, and the pods that a closed node might relieve. `rejection` returns
-    why the newest policy was rejected, if it was. `rules` run besides those that the policy lists. For the first
-    `warm_up` seconds, a lack of samples or of an extender is no cause for a warning.
+    planner. `tell_node_closer` passes on the snapshot, and the pods that a closed node might relieve. `rejection`
+    returns why the newest policy was rejected, if it was. `rules` run besides those that the policy lists. For the
+    first `warm_up` seconds, a lack of samples or of an extender is no cause for a warning.
     """
 
     api: KubeApi
     clusters: ClusterSource
     signals: Callable[[LoadedPolicy, Inventory], SignalReader]
-    ledger_store: LedgerStore
+    record_store: RecordStore
     reporter: Reporter
     events: EventWriter
     metrics: Metrics
@@ -65,7 +65,7 @@ class CycleDependencies:
     ask: Callable[[PlanRequest], None] = lambda _: None
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
     rejection: Callable[[], str | None] = lambda: None
-    tell_handover: Callable[[Cluster, Iterable[str]], None] | None = None
+    tell_node_closer: Callable[[Cluster, Iterable[str]], None] | None = None
     tell_misses: Callable[[Iterable[Miss]], None] | None = None  # those that hold consolidation up
     stops: StopTracker = field(default_factory=StopTracker)
     holds: Callable[[], Mapping[str, EvictionHold]] = dict  # for the daily totals, as are the ended `plans`

@@ -22,14 +22,14 @@ _SELDOM = 300.0
 _NEEDED: Final = frozenset({NODES, PODS, RECORDS})
 
 
-def add_gains(account: Account, state: CycleState, ledger: Iterable[EvictionRecord]) -> Account:
+def add_gains(account: Account, state: CycleState, record_list: Iterable[EvictionRecord]) -> Account:
     """Return the account with one more sample, if that is due. `ledger` includes this cycle's records."""
     followed = account.followed
     seen = state.analysis
     now = state.cluster.now
     if seen is None or state.mixed or _NEEDED & state.cluster.unreadable.keys():
         return account
-    records = recent_moves(ledger, state.policy, now=now)
+    records = recent_moves(record_list, state.policy, now=now)
     every = _OFTEN if records else _SELDOM
     has_news = state.replacements or any(record.name not in followed.moves for record in records)
     if not has_news and (not followed.moves or now // every == followed.at // every):

@@ -34,9 +34,9 @@ def judge(
 
     `share` is called with the use of the replacements.
     """
-    cluster = replace(state.cluster, now=state.ledger.now)  # the time that records carry
+    cluster = replace(state.cluster, now=state.record_list.now)  # the time that records carry
     policy = state.policy
-    moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
+    moves = benefit.unjudged(state.record_list.records, now=cluster.now, settled_after=settling_time(policy))
     # A pod can outlast its grace period.
     moves = tuple(move for move in moves if move.verification.landing is not Landing.MOVED or has_left(move, cluster))
     if not any(benefit.is_due(record, cluster.now) for record in moves):
@@ -73,10 +73,10 @@ def _with_cpu_outcomes(
     moves: Sequence[EvictionRecord], state: CycleState, seen: SignalAnalysis, open_reader: _OpenReader
 ) -> tuple[EvictionRecord, ...]:
     """Return the moves, in which those for CPU load note if they have failed. The pods of their nodes are queried."""
-    due = [move for move in moves if benefit.is_due(move, state.ledger.now) and _shows_outcome(move, seen)]
+    due = [move for move in moves if benefit.is_due(move, state.record_list.now) and _shows_outcome(move, seen)]
     if not due:
         return tuple(moves)
-    view = ClusterIndex(state.cluster, state.ledger.records)
+    view = ClusterIndex(state.cluster, state.record_list.records)
     pods = [pod for move in due for pod in _concerned_pods(move, seen, view)]
     scores = pod_scores(seen, open_reader(only_pods(pods, state.cluster)).pods(CPU, state.cluster.now), resource=CPU)
     seen = _with_pod_pressure(seen, due, state, open_reader)

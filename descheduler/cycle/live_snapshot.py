@@ -5,9 +5,9 @@ from dataclasses import replace
 from functools import partial
 
 from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
-from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable, on_one_clock
 from descheduler.plans.autoscalers import AutoscalerWatch
 from descheduler.plans.measurements import LoadMeasurements
+from descheduler.records.store import RecordList, RecordStore, RecordsUnreadable, on_one_clock
 from descheduler.reporting import reporter
 from policies.model.policy import Policy
 from policies.placement.saved_ranking import save_deviations
@@ -21,7 +21,7 @@ from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, NotFound, ask_server_time
 from sources.kube.custom_resources import reports_path
 from sources.kube.enrolment import EnrolmentReader
-from sources.kube.report.slo_limits import decode_tolerances
+from sources.kube.report.objective_limits import decode_tolerances
 from sources.kube.workloads import ScaleReader
 from sources.runtime import Clock
 from sources.signals.reader import InventoryProvider, OpenReader, SignalReader
@@ -38,7 +38,7 @@ def take_live_snapshot(
     Raises:
         ApiError: nothing at all can be read.
     """
-    cluster, ledger = on_one_clock(listing.list_cluster(api), _ledger(api, namespace, clock))
+    cluster, record_list = on_one_clock(listing.list_cluster(api), _record_list(api, namespace, clock))
     taken = clock.monotonic()
     cluster = ScaleReader(api, clock).add_to(cluster, policy)
     cluster = EnrolmentReader(api, namespace, clock).add_to(cluster, policy)
@@ -47,14 +47,14 @@ def take_live_snapshot(
     reader = open_signals(policy, lambda: inventory)
     try:
         history = reader.history(cluster.now, span=policy.history_span)
-        state = evaluate(cluster, ledger, history, policy)
+        state = evaluate(cluster, record_list, history, policy)
         seen, standings = _measure(state, reader)
     finally:
         reader.close()
     tolerances, unread = _tolerances(api, namespace) if policy.learns_tolerances else (NO_TOLERANCES, {})
     snapshot = Snapshot(
         cluster=cluster,
-        records=ledger.records,
+        records=record_list.records,
         standings=standings,
         use=_use(seen, cluster, policy),
         deviations=save_deviations(seen, live_pods(cluster.pods.values())),
@@ -74,12 +74,12 @@ def _tolerances(api: KubeApi, namespace: str) -> tuple[Tolerances, dict[str, str
         return NO_TOLERANCES, {"what services tolerate": str(error)}
 
 
-def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnreadable:
+def _record_list(api: KubeApi, namespace: str, clock: Clock) -> RecordList | RecordsUnreadable:
     """Return the ledger, which is empty if the EvictionRecord CRD is not installed."""
     try:
-        return LedgerStore(api, namespace=namespace, writer="", clock=clock).read()
-    except LedgerUnreadable as error:
-        return Ledger(records=Records(), now=0.0) if isinstance(error.__cause__, NotFound) else error
+        return RecordStore(api, namespace=namespace, writer="", clock=clock).read()
+    except RecordsUnreadable as error:
+        return RecordList(records=Records(), now=0.0) if isinstance(error.__cause__, NotFound) else error
 
 
 def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements, Mapping[str, NodeStanding]]:

@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterable
 from typing import Final
 
 from descheduler.reporting.reporter import Reporter
+from policies.eviction.checks.workload import JUST_MISPLACED, wait_of
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.workload import JUST_MISPLACED, wait_of
 from policies.values.evictions import Outcome, Proposal
 from policies.values.sightings import Sightings, sighting_key
 from sources.kube.api import ApiError
@@ -52,7 +52,7 @@ class SightingTracker:
             candidate
             for outcome in outcomes
             for candidate, refusal in outcome.refused
-            if refusal.rail == JUST_MISPLACED
+            if refusal.check == JUST_MISPLACED
         )
         return encode_sightings(self._seen, first={*map(sighting_key, waiting)})
 

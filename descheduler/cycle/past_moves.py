@@ -13,9 +13,9 @@ from descheduler.cycle.state import (
     Landed,
     measure_landed,
 )
-from descheduler.ledger import verifying
-from descheduler.ledger.store import deletable_records, is_open
-from policies.eviction.rails.failed_starts import LandingTimes
+from descheduler.records import verifying
+from descheduler.records.store import deletable_records, is_open
+from policies.eviction.checks.failed_starts import LandingTimes
 from policies.model.loading import LoadedPolicy
 
 
@@ -26,15 +26,15 @@ def record_landings(deps: CycleDependencies, state: CycleState, *, expires_by: f
     """
     if not deps.leads():
         return state, ()
-    verified = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))
+    verified = verifying.verify(state.record_list.records, state.cluster, LandingTimes.of(state.policy))
     news = (*verified, *measure_landed(state))
-    written = [(record, verification) for record, verification in news if deps.ledger_store.land(record, verification)]
+    written = [(record, verification) for record, verification in news if deps.record_store.land(record, verification)]
     state = state.with_records(tuple(replace(record, verification=verification) for record, verification in written))
 
     # A record that was just written has a new resourceVersion, so deleting the version that we hold would fail.
     changed_names = {record.name for record, _ in written}
-    deletable = deletable_records(state.ledger.records, replace(state.cluster, now=expires_by), state.policy)
-    deps.ledger_store.forget(tuple(record for record in deletable if record.name not in changed_names))
+    deletable = deletable_records(state.record_list.records, replace(state.cluster, now=expires_by), state.policy)
+    deps.record_store.forget(tuple(record for record in deletable if record.name not in changed_names))
 
     landed = tuple(
         (record, verification)
@@ -49,7 +49,7 @@ def record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPo
 
     Return the state with the updated records, and the moves that were judged.
     """
-    if not (state.ledger.records and deps.leads() and deps.ledger_store.stores_benefits):
+    if not (state.record_list.records and deps.leads() and deps.record_store.stores_benefits):
         return state, ()
     # Judging a move measures what its replacement uses. The state keeps that, so that it is not queried twice.
     replacement_use = dict(state.replacements)
@@ -57,7 +57,7 @@ def record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPo
     state = replace(state, replacements=replacement_use)
 
     written = tuple(
-        (record, verification) for record, verification in news if deps.ledger_store.write_benefit(record, verification)
+        (record, verification) for record, verification in news if deps.record_store.write_benefit(record, verification)
     )
     if written:
         state = state.with_records(

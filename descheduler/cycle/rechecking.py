@@ -10,8 +10,8 @@ from dataclasses import dataclass, field, replace
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.newest_samples import NewestSamples
 from descheduler.cycle.state import CycleState, propose
-from descheduler.ledger.store import Ledger
 from descheduler.moves import evicting
+from descheduler.records.store import RecordList
 from policies.buoyancy.saturation import Saturation
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.judging import recheck
@@ -41,7 +41,7 @@ class _Renewal:
 
     def serves(self, victim: Victim) -> bool:
         """Return False for a pod that had a record then: its load counted as gone, so no rule would propose it."""
-        return victim.candidate.pod.uid not in self.state.ledger.records.grouped(evicted_uid)
+        return victim.candidate.pod.uid not in self.state.record_list.records.grouped(evicted_uid)
 
 
 @dataclass(slots=True)
@@ -59,7 +59,7 @@ class Recheck:
 
     deps: CycleDependencies
     state: CycleState
-    again: Callable[[Cluster, Ledger], CycleState]
+    again: Callable[[Cluster, RecordList], CycleState]
     at: float
     newest: Callable[[float], NewestSamples | None] | None = None
     present: Callable[[Collection[str], float], Saturation | None] | None = None
@@ -73,7 +73,7 @@ class Recheck:
     _present_load: Saturation | None = field(default=None, init=False)
     _present_read_at: float = field(default=-math.inf, init=False)
 
-    def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+    def __call__(self, victim: Victim, *, record_list: RecordList, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Return the victim if it may still be evicted, or else the refusal."""
         deps = self.deps
         self._checked_uids.add(victim.candidate.pod.uid)
@@ -85,7 +85,7 @@ class Recheck:
                 return refusal
             done = (*done, *claims.steps_before(victim.candidate.rule))
         with COLLECTOR.paused():  # what a check builds would grow old, and cause full collections
-            return self._check_on_fresh_cluster(victim, ledger, done)
+            return self._check_on_fresh_cluster(victim, record_list, done)
 
     def _check_newest_samples(self, victim: Victim) -> Refusal | None:
         """Refuse if the load has ended during a wait for a budget, for earlier victims or for a slow source."""
@@ -100,10 +100,12 @@ class Recheck:
             return None
         return self._newest_samples.first_refusal([victim.candidate])
 
-    def _check_on_fresh_cluster(self, victim: Victim, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+    def _check_on_fresh_cluster(
+        self, victim: Victim, record_list: RecordList, done: tuple[Victim, ...]
+    ) -> Victim | Refusal:
         deps = self.deps
         decided = self.state
-        context = deps.contexts.reread(victim, ledger, decided.policy, decided.load, observing=decided.observing)
+        context = deps.contexts.reread(victim, record_list, decided.policy, decided.load, observing=decided.observing)
         if isinstance(context, Refusal):
             return context
         # Take the larger age: the server's clock may have been set back.
@@ -111,10 +113,10 @@ class Recheck:
         rules = [rule for rule in rules_for(decided.policy, deps.rules) if rule.name == victim.candidate.rule]
         signals: CycleState | Refusal = decided
         if age > decided.policy.signals.stale_after:
-            signals = self._recent_signals(victim, rules, context, ledger=ledger, age=age)
+            signals = self._recent_signals(victim, rules, context, record_list=record_list, age=age)
         if isinstance(signals, Refusal):
             return signals
-        state = replace(signals, cluster=context.cluster, ledger=ledger)
+        state = replace(signals, cluster=context.cluster, record_list=record_list)
         is_renewed = signals is not decided
         if is_renewed:
             state = replace(state, controls=context.controls, for_unlisted=decided.for_unlisted)
@@ -126,7 +128,7 @@ class Recheck:
             if not _proposes(proposals, victim):
                 return _no_longer_proposed(victim, age=age, needs_signals=needs_signals)
         context = self.measure_again(victim.candidate.pod, replace(context, victims=done))
-        return recheck(victim, context, state.standings, state.troubled) or evicting.noting_risks(victim, context)
+        return recheck(victim, context, state.standings, state.recovering) or evicting.noting_risks(victim, context)
 
     def _recent_signals(
         self,
@@ -134,7 +136,7 @@ class Recheck:
         rules: Sequence[Rule],
         context: EvictionContext,
         *,
-        ledger: Ledger,
+        record_list: RecordList,
         age: float,
     ) -> CycleState | Refusal:
         """Return the signals that were read last if the move's nodes confirm them, or else read all of them again."""
@@ -149,7 +151,7 @@ class Recheck:
             change = LoadSinceDecision(then=known.analysis, present=present, cluster=context.cluster)
             return change.check(victim, rules[0]) or known
         began = self.deps.clock.monotonic()
-        renewed = self.again(context.cluster, ledger)
+        renewed = self.again(context.cluster, record_list)
         self._renewal = _Renewal(state=renewed, began=began, ended=self.deps.clock.monotonic())
         self.first_renewal_took = self.first_renewal_took or self._renewal.ended - began
         return renewed

@@ -7,7 +7,7 @@ from policies.explain.present_states import find_open_misses, with_present_state
 from policies.explain.situation import OpenMiss
 from policies.rules.analysis import SignalAnalysis
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
-from sources.kube.report.slo_limits import encode_tolerances
+from sources.kube.report.objective_limits import encode_tolerances
 
 
 class ServiceStates:

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field, replace
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements
-from descheduler.ledger.store import Ledger
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements, LoadMeter
+from descheduler.records.store import RecordList
 from policies.eviction.known_load import KnownLoad
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
@@ -107,7 +107,7 @@ class _Meter:
             self._answers.append((uids, known))
         return known
 
-    def renew(self, cluster: Cluster, ledger: Ledger) -> None:
+    def renew(self, cluster: Cluster, record_list: RecordList) -> None:
         shared = self.shared
         at = shared.deps.clock.monotonic()
         loaded = shared.deps.policy()
@@ -117,5 +117,5 @@ class _Meter:
             if last and last[1].hash == loaded.hash and now - last[2] < loaded.policy.signals.stale_after / 2:
                 state, _, at = last  # cycles came during a long search
             else:
-                state = shared.signals.evaluate(cluster, ledger, loaded, age=now - at)
+                state = shared.signals.evaluate(cluster, record_list, loaded, age=now - at)
             shared.tell_plans(state, loaded, at=at)

@@ -29,33 +29,33 @@ from descheduler.cycle.state import (
     without_signals,
 )
 from descheduler.cycle.work_meter import WorkMeter
-from descheduler.ledger.store import Ledger
+from descheduler.records.store import RecordList
 from descheduler.reporting.reporter import hottest_nodes, in_shares, top_users
 from policies.buoyancy.memory_growth import GROWTH_SPAN
 from policies.buoyancy.saturation import Saturation, compute_saturation
+from policies.eviction.checks.work_in_progress import find_workers, is_idle, may_be_worker
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import Samples
-from policies.eviction.rails.work_in_progress import find_workers, is_idle, may_be_worker
 from policies.eviction.verdict.intents import intent_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
+from policies.objectives.evaluation import LiveBoundPods
+from policies.objectives.latency_objectives import WorkloadObjectives, find_objectives
 from policies.rules.analysis import (
     SignalAnalysis,
     build_candidate,
     memory_sources,
+    nodes_in_trouble,
     past_memory_failure,
     pods_to_check_for_throttling,
     pods_to_size,
-    troubled_source_nodes,
     with_memory,
     with_pod_use,
 )
 from policies.rules.load.arriving_load import find_arrivals, overloading_surges
 from policies.rules.load.throttling import pods_to_check_for_pressure
+from policies.rules.objectives.cpu_wait import limited_misses
 from policies.rules.registry import RULES, Rule
-from policies.rules.slo.cpu_wait import limited_misses
-from policies.slo.evaluation import LiveBoundPods
-from policies.slo.latency_objectives import Goals, find_goals
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import Action, Candidate, Proposal, Victim
 from policies.values.formatting import format_duration
@@ -151,7 +151,7 @@ class CycleSignals:
     def evaluate(
         self,
         cluster: Cluster,
-        ledger: Ledger,
+        record_list: RecordList,
         loaded: LoadedPolicy,
         *,
         age: float = 0.0,
@@ -166,16 +166,16 @@ class CycleSignals:
         policy = loaded.policy
         self._all_nodes = cluster.nodes
         if not policy.needs_steering:
-            return without_signals(cluster, ledger, policy)
+            return without_signals(cluster, record_list, policy)
 
         # First read the load of the nodes, and find those that are overloaded.
-        scope = history_scope(cluster, ledger, policy) if self._scoped else None
-        goals = find_goals(cluster, policy) if policy.has_one_line_objectives else None
-        reader = self._reader(cluster, loaded, scope=scope, age=age, goals=goals)
+        scope = history_scope(cluster, record_list, policy) if self._scoped else None
+        workload_objectives = find_objectives(cluster, policy) if policy.has_one_line_objectives else None
+        reader = self._reader(cluster, loaded, scope=scope, age=age, workload_objectives=workload_objectives)
         with self._timed("signals"):
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
-            state = evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
+            state = evaluate(cluster, record_list, history, policy, bound_pods=self._index(cluster)[0])
 
         # Querying pods is expensive, so leave out those that cannot move in this cycle.
         if pace is not None and state.analysis is not None:
@@ -254,10 +254,10 @@ class CycleSignals:
 
     def _overloading(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, str]:
         """Find the surges whose destination has become overloaded. Only doubtful replacements are queried."""
-        if state.analysis is None or not state.ledger.records.where(is_surging):
+        if state.analysis is None or not state.record_list.records.where(is_surging):
             return {}
         measure = partial(measure_pods, state=state, open_reader=partial(self._open_reader, loaded))
-        return overloading_surges(state.ledger.records, state.analysis, measure)
+        return overloading_surges(state.record_list.records, state.analysis, measure)
 
     def score_destinations(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Score the nodes as destinations."""
@@ -270,7 +270,7 @@ class CycleSignals:
 
     def with_standings(self, state: CycleState, workloads: Mapping[str, Grid], loaded: LoadedPolicy) -> CycleState:
         """Score the nodes, given the use of workloads. Only the replacements of recent moves are queried."""
-        records = state.ledger.records
+        records = state.record_list.records
         pods = find_arrivals(records, state.analysis) if records and state.analysis else []
         arrivals = measure_pods(pods[:_MOST_MEASURED], state=state, open_reader=partial(self._open_reader, loaded))
         with self._timed("evaluate"):
@@ -482,7 +482,7 @@ class CycleSignals:
             reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=names))
             use = {name: reader.pods(name, state.cluster.now) for name in set(hot.values())}
         else:
-            asked &= troubled_source_nodes(seen)
+            asked &= nodes_in_trouble(seen)
         for node, name in hot.items():
             if is_read := node in asked and name in use:
                 pods = seen.bound_pods.on(node)
@@ -495,7 +495,7 @@ class CycleSignals:
         """Check whether the signals behind a possible eviction include series of other clusters."""
         if state.analysis is None or not state.compared:
             return state
-        sources = TraceScope(nodes=troubled_source_nodes(state.analysis), pods=())
+        sources = TraceScope(nodes=nodes_in_trouble(state.analysis), pods=())
         few = Inventory(nodes=state.cluster.nodes, pods=state.compared, traces=sources)
         resources = state.wanted or state.policy.signals.resources
         return replace(state, mixed=self._open_reader(loaded, few).clusters(resources, state.cluster.now))
@@ -507,7 +507,7 @@ class CycleSignals:
         *,
         scope: HistoryScope | None = None,
         age: float = 0.0,
-        goals: Goals | None = None,
+        workload_objectives: WorkloadObjectives | None = None,
     ) -> SignalReader:
         """Return the policy's signal reader for the whole cluster."""
         with self._timed("snapshot"):
@@ -517,7 +517,7 @@ class CycleSignals:
                 pods=names,
                 history=scope,
                 age=age,
-                goals=goals or {},
+                workload_objectives=workload_objectives or {},
                 bound=bound.by_name.values,
                 server_time=self._server_time,
             )

@@ -16,7 +16,7 @@ def find_starving_nodes(state: CycleState, open_reader: Callable[[Inventory], Si
     """Return the stalled nodes on which a pod waits that has no CPU limit, although a neighbour has one."""
     if state.analysis is None:
         return frozenset()
-    residents = map(state.analysis.bound_pods.on, sorted(stalled_nodes(state.standings) - state.troubled))
+    residents = map(state.analysis.bound_pods.on, sorted(stalled_nodes(state.standings) - state.recovering))
     doubtful = (pods for pods in residents if any(map(lowest_cpu_limit, pods)))
     witnesses = [pod for pods in doubtful for pod in pods if not lowest_cpu_limit(pod)][:_MOST_PODS]
     if not witnesses or not isinstance(reader := open_reader(traced_pods(witnesses, state)), PodPressureReader):

@@ -1,6 +1,6 @@
 """The state of one cycle (cluster, ledger and signals) and the pure functions that derive proposals from it.
 
-An input that could not be read is marked unreadable, and every rail that needs it refuses.
+An input that could not be read is marked unreadable, and every safety check that needs it refuses.
 """
 
 import itertools
@@ -11,9 +11,9 @@ from typing import Any, Final
 
 import numpy as np
 
-from descheduler.ledger import verifying
-from descheduler.ledger.store import Ledger
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.records import verifying
+from descheduler.records.store import RecordList
 from policies.buoyancy import departed_load
 from policies.buoyancy.assumed_load import (
     LoadEstimator,
@@ -29,26 +29,26 @@ from policies.buoyancy.leftovers import doubt_leftovers
 from policies.buoyancy.node_scores import score_nodes
 from policies.buoyancy.saturation import Anchors, coverage
 from policies.eviction.benefit import MeasuredUse
+from policies.eviction.checks.limits import check_node_limits
+from policies.eviction.checks.order import first_halt
+from policies.eviction.checks.workload import check_source_node
 from policies.eviction.context import EvictionContext, SurgeLookups, live_context
 from policies.eviction.known_load import UNKNOWN_LOAD, KnownLoad, Samples
 from policies.eviction.observed_namespaces import is_observed_node
 from policies.eviction.placeholders import idle_workloads
-from policies.eviction.rails.limits import check_node_limits
-from policies.eviction.rails.order import first_halt
-from policies.eviction.rails.workload import check_source_node
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.model.objectives import AVERAGED_OVER, RANGES
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
+from policies.objectives import evaluation
+from policies.objectives.evaluation import LiveBoundPods
 from policies.rules import analysis
 from policies.rules.analysis import SignalAnalysis, pod_scores
-from policies.rules.load import memory, overloaded_nodes
+from policies.rules.load import memory, saturated_nodes
 from policies.rules.load.arriving_load import load_to_come
 from policies.rules.registry import Rule, RuleInput, rules_for
 from policies.scope import is_unbound, workload_of
-from policies.slo import evaluation
-from policies.slo.evaluation import LiveBoundPods
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
@@ -94,7 +94,7 @@ class CycleState:
     """
 
     cluster: Cluster
-    ledger: Ledger
+    record_list: RecordList
     policy: Policy
     history: SignalHistory
     analysis: SignalAnalysis | None = None
@@ -119,9 +119,9 @@ class CycleState:
         return self.for_unlisted or not self.policy.moves_pods
 
     @property
-    def troubled(self) -> frozenset[str]:
+    def recovering(self) -> frozenset[str]:
         """The nodes with a sustained overload on any resource, which must not receive moved pods."""
-        return frozenset() if self.analysis is None else self.analysis.contention.troubled
+        return frozenset() if self.analysis is None else self.analysis.contention.recovering
 
     @property
     def measured_resources(self) -> list[str]:
@@ -150,7 +150,7 @@ class CycleState:
         return KnownLoad(
             measured=measured,
             standings=self.standings,
-            troubled=self.troubled,
+            recovering=self.recovering,
             heating=frozenset() if self.analysis is None else self.analysis.contention.heating,
             idle=self.idle,
             expected=self.expected,
@@ -159,14 +159,14 @@ class CycleState:
         )
 
     def context(self, *, own_namespace: str) -> EvictionContext:
-        """Return the context that the rails check candidates against."""
+        """Return the context that the safety checks check candidates against."""
         return live_context(
             self.cluster,
             self.policy,
             own_namespace=own_namespace,
             observing=self.observing,
             controls=self.controls,
-            records=self.ledger.records,
+            records=self.record_list.records,
             load=self.load,
             lookups=self.lookups,
         )
@@ -243,7 +243,9 @@ class CycleState:
             return self
         turns = recent_bindings(self.analysis.bound_pods, signals=self.policy.signals, now=self.cluster.now)
         expected = _expected_use(self.analysis, self.history_with(workloads), turns)
-        standings = _standings(self.analysis, expected, turns, arrivals=arrivals or {}, records=self.ledger.records)
+        standings = _standings(
+            self.analysis, expected, turns, arrivals=arrivals or {}, records=self.record_list.records
+        )
         samples = replace(
             self.samples,
             saturation=analysis.present_saturation(self.analysis),
@@ -270,12 +272,12 @@ class CycleState:
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> CycleState:
         """Return the state with these ledger records updated."""
-        return replace(self, ledger=replace(self.ledger, records=self.ledger.records.updated(changed)))
+        return replace(self, record_list=replace(self.record_list, records=self.record_list.records.updated(changed)))
 
 
 def evaluate(
     cluster: Cluster,
-    ledger: Ledger,
+    record_list: RecordList,
     history: SignalHistory,
     policy: Policy,
     *,
@@ -287,20 +289,20 @@ def evaluate(
     """
     policy = with_rate_windows(policy, history.rate_windows)
     state = CycleState(
-        cluster=cluster, ledger=ledger, policy=policy, history=history, troubles=_troubles(cluster, history)
+        cluster=cluster, record_list=record_list, policy=policy, history=history, troubles=_troubles(cluster, history)
     )
     if not len(history.times):
         return state
-    seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy, bound_pods=bound_pods)
+    seen = analysis.analyse_signals(cluster, history, records=record_list.records, policy=policy, bound_pods=bound_pods)
     ready = [name for name in seen.saturation.nodes if cluster.nodes[name].ready]
     return replace(state, analysis=seen, coverage=coverage(seen.saturation, among=ready))
 
 
-def without_signals(cluster: Cluster, ledger: Ledger, policy: Policy) -> CycleState:
+def without_signals(cluster: Cluster, record_list: RecordList, policy: Policy) -> CycleState:
     """Return the state of a cycle whose policy measures nothing."""
     history = SignalHistory(times=np.array([cluster.now]), step=policy.signals.step)
     return CycleState(
-        cluster=cluster, ledger=ledger, policy=policy, history=history, troubles=_troubles(cluster, history)
+        cluster=cluster, record_list=record_list, policy=policy, history=history, troubles=_troubles(cluster, history)
     )
 
 
@@ -382,15 +384,15 @@ def traced_pods(pods: Collection[Pod], state: CycleState) -> Inventory:
     return Inventory(nodes=state.cluster.nodes, pods={*scope.pods}, traces=scope)
 
 
-def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:
+def history_scope(cluster: Cluster, record_list: RecordList, policy: Policy) -> HistoryScope:
     """Return the part of the signal history that the built-in rules need."""
     since = cluster.now - settling_time(policy) - 2 * policy.signals.calm_step
-    recent = ledger.records.recent(after=since, besides=is_surging) if policy.signals.calm_step else ()
+    recent = record_list.records.recent(after=since, besides=is_surging) if policy.signals.calm_step else ()
     moves = (record for record in recent if record.counts or record.surging)
     return HistoryScope(
         moving=_nodes_of(moves),
-        slo_evaluations=evaluation.evaluations_averaged(policy),
-        undecided=partial(analysis.undecided, cluster=cluster, records=ledger.records, policy=policy),
+        objective_evaluations=evaluation.evaluations_averaged(policy),
+        undecided=partial(analysis.undecided, cluster=cluster, records=record_list.records, policy=policy),
     )
 
 
@@ -422,9 +424,7 @@ def propose_for_unlisted(state: CycleState, rules: Iterable[Rule], *, context: E
 def rules_for_nodes(policy: Policy) -> list[Rule]:
     """Return the rules that relieve overloaded nodes."""
     kinds = MemoryRule, ExpectedOverloadRule
-    return [
-        rule for rule in rules_for(policy) if rule.name == overloaded_nodes.NAME or isinstance(rule.settings, kinds)
-    ]
+    return [rule for rule in rules_for(policy) if rule.name == saturated_nodes.NAME or isinstance(rule.settings, kinds)]
 
 
 def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outcome]:
@@ -445,7 +445,7 @@ def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outc
         if refusal := check_source_node(anyone, asked) or check_node_limits(anyone, asked):
             own = (
                 proposal.refusal
-                if proposal.refusal and proposal.refusal.rail != overloaded_nodes.NO_CANDIDATE
+                if proposal.refusal and proposal.refusal.check != saturated_nodes.NO_CANDIDATE
                 else None
             )
             outcomes.append(Outcome(proposal=replace(proposal, refusal=own or first_halt(anyone, asked) or refusal)))
@@ -484,7 +484,9 @@ def slack_after_moves(state: CycleState) -> Mapping[str, float]:
 
 
 def _unmeasured(state: CycleState) -> Sequence[EvictionRecord]:
-    due = verifying.unmeasured(state.ledger.records, now=state.cluster.now, settled_after=settling_time(state.policy))
+    due = verifying.unmeasured(
+        state.record_list.records, now=state.cluster.now, settled_after=settling_time(state.policy)
+    )
     return [record for record in due if departed_load.has_left(record, state.cluster)]
 
 
@@ -500,12 +502,14 @@ def settling_time(policy: Policy) -> float:
     return max(windows, default=0.0) + policy.signals.step
 
 
-def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str], urgent: Container[str] = ()) -> Iterator[str]:
+def stranded_pods(
+    outcomes: Iterable[Outcome], recovering: Container[str], urgent: Container[str] = ()
+) -> Iterator[str]:
     """Yield the UIDs of the pods that lack a destination, on overloaded nodes or proposed by the `urgent` rules."""
     for outcome in outcomes:
-        if outcome.victim is None and (outcome.proposal.node in troubled or outcome.proposal.rule in urgent):
+        if outcome.victim is None and (outcome.proposal.node in recovering or outcome.proposal.rule in urgent):
             lacking = (
-                candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE}
+                candidate for candidate, refusal in outcome.refused if refusal.check in {NO_DESTINATION, NO_USEFUL_MOVE}
             )
             # A miss counts only within its namespace's allowance, which `MissTracker` keeps.
             lacking = (candidate for candidate in lacking if not candidate.for_services)
@@ -528,7 +532,7 @@ def without_destination(outcome: Outcome) -> tuple[str, ...]:
     lacking = (
         candidate
         for candidate, refusal in outcome.refused
-        if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE} and not candidate.hypothetical
+        if refusal.check in {NO_DESTINATION, NO_USEFUL_MOVE} and not candidate.hypothetical
     )
     # A plan's records name no service, so its moves would escape the price and the bounds on cures.
     moves = (candidate for candidate in lacking if candidate.action is Action.MOVE and not candidate.for_services)

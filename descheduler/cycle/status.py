@@ -1,4 +1,4 @@
-"""What a cycle says about the descheduler: its state, the cluster-wide rails that stop it, and its metrics."""
+"""What a cycle says about the descheduler: its state, the cluster-wide safety checks that stop it, and its metrics."""
 
 import collections
 from collections.abc import Iterable, Iterator, Sequence
@@ -12,18 +12,18 @@ from descheduler.evictor import AnswerKind
 from descheduler.reporting.decisions import CycleResult, DecisionKind
 from descheduler.reporting.metrics import Metrics
 from policies.buoyancy.contention import evaluations_over
+from policies.eviction.checks.cluster import NO_EXTENDER, UNUSABLE_NODES, find_lagging_replica, is_paused
+from policies.eviction.checks.failed_starts import stopped_namespaces
+from policies.eviction.checks.history import resting_rules
+from policies.eviction.checks.limits import LIMITS, limit_usage, sized_for_key
+from policies.eviction.checks.order import cluster_halts, state_under
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import NO_EXTENDER, UNUSABLE_NODES, find_lagging_replica, is_paused
-from policies.eviction.rails.failed_starts import stopped_namespaces
-from policies.eviction.rails.history import resting_rules
-from policies.eviction.rails.limits import LIMITS, limit_usage, sized_for_key
-from policies.eviction.rails.order import cluster_halts, state_under
 from policies.eviction.reservations import landed_on
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.rules.analysis import SignalAnalysis
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
 from policies.scope import opted_in_namespaces
 from policies.surge.state_machine import surge_of
 from policies.values.cluster import ready_for
@@ -37,7 +37,7 @@ from sources.kube.api import KubeApi, may_evict
 from sources.runtime import Clock
 from sources.signals.reader import first_and_count
 
-_KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, overloaded_nodes.NO_HISTORY: CauseKind.NO_HISTORY}  # by rail
+_KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, saturated_nodes.NO_HISTORY: CauseKind.NO_HISTORY}  # by check
 _ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs
 _MOST_NAMED: Final = 10
 _FIRST_SAMPLES: Final = 180.0  # seconds until a new node's exporters run and have been scraped twice
@@ -57,7 +57,7 @@ def status_of(
     for refusal in (*cluster_halts(context), *_cluster_refusals(outcomes)):
         if (shown := state_under(refusal)) is not State.STOPPED:
             causes.setdefault(shown, refusal.message)
-        elif refusal.rail == LIMITS:  # an exhausted limit is the configured pace, not a fault
+        elif refusal.check == LIMITS:  # an exhausted limit is the configured pace, not a fault
             pace = f"; {refusal}"
         elif not context.observing:
             causes.setdefault(State.STOPPED, refusal)
@@ -113,7 +113,7 @@ def _with_stopped_namespaces(status: Status, context: EvictionContext) -> Status
 
 
 def _kind_of(cause: str | Refusal) -> CauseKind | None:
-    kind = _KINDS.get(cause.rail) if isinstance(cause, Refusal) else cause_of(cause)
+    kind = _KINDS.get(cause.check) if isinstance(cause, Refusal) else cause_of(cause)
     return kind if isinstance(kind, CauseKind) else None
 
 
@@ -124,13 +124,13 @@ def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
     """
     stops = (stop for stop in cluster_halts(context) if state_under(stop) not in {State.PAUSED, State.POLICY_REJECTED})
     removing = any(is_being_removed(context.cluster.nodes[name]) for name in context.view.closed)
-    return (stop for stop in stops if not (removing and stop.rail == UNUSABLE_NODES))
+    return (stop for stop in stops if not (removing and stop.check == UNUSABLE_NODES))
 
 
 def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
     for outcome in outcomes:
         yield from (refusal for _, refusal in outcome.refused if refusal.scope is Scope.CLUSTER)
-        if (whole := outcome.proposal.refusal) and whole.rail == LIMITS and whole.scope is Scope.CLUSTER:
+        if (whole := outcome.proposal.refusal) and whole.check == LIMITS and whole.scope is Scope.CLUSTER:
             yield whole
 
 
@@ -160,18 +160,18 @@ def _unmeasured_nodes(analysis: SignalAnalysis) -> Refusal | None:
 
     Moves for load still wait for their first samples. But nothing is wrong, so the state is not `blind`.
     """
-    refusal = overloaded_nodes.blind_spot(analysis)
+    refusal = saturated_nodes.blind_spot(analysis)
     if refusal is None:
         return None
     cluster = analysis.cluster
     new_nodes = {name for name, node in cluster.nodes.items() if ready_for(node, cluster.now) <= _FIRST_SAMPLES}
-    return refusal if overloaded_nodes.blind_spot(analysis, ignoring=new_nodes) else None
+    return refusal if saturated_nodes.blind_spot(analysis, ignoring=new_nodes) else None
 
 
 def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
     """Yield a message if the source lacks the past that any overloaded node needs before it can be relieved."""
     contention = analysis.contention
-    if contention.oversubscribed:
+    if contention.saturated:
         return
     wait = analysis.policy.buoyancy.deschedule_after
     # A node that has just joined or come back cannot have a past. It waits like any other.
@@ -268,8 +268,8 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
     metrics.unreadable.clear()
     for kind in cycle_state.cluster.unreadable:
         metrics.unreadable.labels(kind).set(1)
-    metrics.open_moves = cycle_state.ledger.records.where(lacks_outcome)
-    states_seen = cycle_state.ledger.records.derive(_count_states)
+    metrics.open_moves = cycle_state.record_list.records.where(lacks_outcome)
+    states_seen = cycle_state.record_list.records.derive(_count_states)
     for state in RecordState:
         metrics.records.labels(state).set(states_seen[state])
 
@@ -279,7 +279,7 @@ def _count_states(records: Iterable[EvictionRecord]) -> collections.Counter[Reco
 
 
 def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
-    """Yield the query name and the samples (a `Grid`) of each node query and SLO query in a signal history."""
+    """Yield the query name and the samples (a `Grid`) of each node query and objective query in a signal history."""
     for name, readings in history.resources.items():
         yield f"{name}.node", readings.node
         if readings.pressure is not None:
@@ -291,7 +291,7 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
     for line in result.decisions:
         metrics.decisions.labels(line.rule, line.kind).inc()
         if line.kind is DecisionKind.REFUSED:
-            metrics.refusals.labels(line.rail, line.rule).inc()
+            metrics.refusals.labels(line.check, line.rule).inc()
         if line.answer_kind and line.kind is not DecisionKind.SURGING:
             mode = "observe" if line.kind is DecisionKind.OBSERVED else result.mode
             metrics.evictions.labels(line.rule, _ANSWER_LABELS.get(line.answer_kind, line.answer_kind), mode).inc()

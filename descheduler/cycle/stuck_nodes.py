@@ -2,7 +2,7 @@
 
 With `signals.calmStep`, a node whose pods have all been refused for three calm steps is looked at once in a calm step,
 and after sixty once in five. The cycles between repeat its refusals and top users, without Events on pods. The wait
-ends when a rail lets go of a pod, the node's pods or the policy change, or its score rises by 10 points.
+ends when a safety check lets go of a pod, the node's pods or the policy change, or its score rises by 10 points.
 """
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping
@@ -10,13 +10,13 @@ from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
 from descheduler.cycle.state import CycleState, rules_for_nodes
+from policies.eviction.checks.order import CHECK_NAMED
+from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import RAIL_NAMED
-from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
 from policies.rules.analysis import SignalAnalysis, overloaded_nodes
 from policies.rules.load.memory import PAGE_CACHE
-from policies.rules.load.overloaded_nodes import NO_HISTORY, THIN_COVERAGE
+from policies.rules.load.saturated_nodes import NO_HISTORY, THIN_COVERAGE
 from policies.rules.load.throttling import OWN_LIMIT
 from policies.values.evictions import Candidate, ObstacleKind, Outcome
 
@@ -105,15 +105,15 @@ class StuckNodes:
 def _waits_for_samples(outcome: Outcome) -> bool:
     """Return whether too little was measured to look at a node, as after a restart. That node is not stuck."""
     refusal = outcome.proposal.refusal
-    return refusal is not None and refusal.rail in {NO_HISTORY, THIN_COVERAGE}
+    return refusal is not None and refusal.check in {NO_HISTORY, THIN_COVERAGE}
 
 
 def _may_end_unseen(outcome: Outcome) -> bool:
     """Return whether a refusal waits for something that only a look shows: a destination, a sample or another surge."""
     if (whole := outcome.proposal.refusal) is not None:
-        return whole.rail not in {OWN_LIMIT, PAGE_CACHE}
+        return whole.check not in {OWN_LIMIT, PAGE_CACHE}
     return any(
-        refusal.rail in NO_SUITABLE_NODE
+        refusal.check in NO_SUITABLE_NODE
         or (refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY)
         for _, refusal in outcome.refused
     )
@@ -131,16 +131,16 @@ def _has_changed(node: str, look: _Look, seen: SignalAnalysis) -> bool:
 
 
 def _still_refused(outcome: Outcome, contexts: _Contexts) -> Outcome | None:
-    """Ask again the rails that refused, which needs no query. Return None if one of them has let go."""
+    """Ask again the safety checks that refused, which needs no query. Return None if one of them has let go."""
     refused = []
     for candidate, before in outcome.refused:
         context = contexts.of(candidate)
-        rail = RAIL_NAMED.get(before.rail)
+        check = CHECK_NAMED.get(before.check)
         pod = context.cluster.pods[candidate.pod.uid]
         present = candidate if pod is candidate.pod else replace(candidate, pod=pod)
-        if (refusal := before if rail is None else rail.check(present, context)) is None:
+        if (refusal := before if check is None else check.run(present, context)) is None:
             return None
-        # The rail alone does not say why there is no surge. Nor does it know a worker's usage without a query.
-        earlier_says_more = before.no_surge is not None or before.rail == WORK_IN_PROGRESS
+        # The safety check alone does not say why there is no surge. Nor does it know a worker's usage without a query.
+        earlier_says_more = before.no_surge is not None or before.check == WORK_IN_PROGRESS
         refused.append((present, before if earlier_says_more else refusal))
     return replace(outcome, refused=tuple(refused))

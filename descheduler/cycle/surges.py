@@ -7,12 +7,12 @@ from dataclasses import replace
 from typing import Final
 
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.ledger.store import Ledger, LedgerUnreadable, on_one_clock
 from descheduler.moves.surge import patches
 from descheduler.moves.surge.runner import LastCheck, SurgeRunner
+from descheduler.records.store import RecordList, RecordsUnreadable, on_one_clock
+from policies.eviction.checks.cluster import READABLE
 from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.cluster import READABLE
 from policies.model.loading import LoadedPolicy
 from policies.rules.registry import rules_for
 from policies.surge import state_machine
@@ -52,7 +52,7 @@ class CycleSurges:
         self._measure_again = measure_again
         self.surge_runner = SurgeRunner(
             deps.api,
-            ledger_store=deps.ledger_store,
+            record_store=deps.record_store,
             clock=deps.clock,
             controls=deps.controls,
             policy=deps.policy,
@@ -67,20 +67,20 @@ class CycleSurges:
         self._ended: list[EvictionRecord] = []
 
     def advance(
-        self, ledger: Ledger | LedgerUnreadable, *, recheck: LastCheck | None = None
-    ) -> Ledger | LedgerUnreadable:
+        self, record_list: RecordList | RecordsUnreadable, *, recheck: LastCheck | None = None
+    ) -> RecordList | RecordsUnreadable:
         """Advance every unfinished surge and return the updated ledger.
 
         If the ledger is unreadable, the last known surges are advanced.
         """
-        if isinstance(ledger, LedgerUnreadable):
+        if isinstance(record_list, RecordsUnreadable):
             self._step_all(recheck)
-            return ledger
-        self._open = {record.name: record for record in ledger.records.where(is_surging)}
+            return record_list
+        self._open = {record.name: record for record in record_list.records.where(is_surging)}
         if not self._open:
-            return ledger
+            return record_list
         stepped = self._step_all(recheck)
-        return replace(ledger, records=ledger.records.updated(stepped.values()))
+        return replace(record_list, records=record_list.records.updated(stepped.values()))
 
     def follow(self, records: Iterable[EvictionRecord]) -> None:
         """Start tracking the surges that a cycle has just begun."""
@@ -102,7 +102,7 @@ class CycleSurges:
                 self._look_again()
                 looks = deps.clock.monotonic() + look_every
 
-    def end_needless(self, cluster: Cluster, ledger: Ledger) -> None:
+    def end_needless(self, cluster: Cluster, record_list: RecordList) -> None:
         """Undo the surges whose pods are no longer misplaced, where that disturbs less than finishing them."""
         if not self._may_be_needless():
             return
@@ -114,12 +114,12 @@ class CycleSurges:
             own_namespace=namespace,
             observing=False,
             controls=None,
-            records=ledger.records,
+            records=record_list.records,
             load=self.load,
             lookups=None,
         )
         for record in needless_surges(context):
-            if record.name in self._open and record.node not in self.load.troubled:
+            if record.name in self._open and record.node not in self.load.recovering:
                 why = f"{record.rule} no longer applies, and the replacement is not Ready yet"
                 self._note(self.surge_runner.give_back(self._open[record.name], Cause.HALTED, why))
 
@@ -166,10 +166,10 @@ class CycleSurges:
     def rescue(self, cause: str) -> None:
         """Advance or undo unfinished surges without evicting any pod. Used when a full cycle cannot run."""
         try:
-            ledger: Ledger | LedgerUnreadable = self._deps.ledger_store.read()
-        except LedgerUnreadable as error:
-            ledger = error
-        self.advance(ledger, recheck=lambda *_: Refusal(READABLE, cause))
+            record_list: RecordList | RecordsUnreadable = self._deps.record_store.read()
+        except RecordsUnreadable as error:
+            record_list = error
+        self.advance(record_list, recheck=lambda *_: Refusal(READABLE, cause))
         self.sweep(None)
 
     def _may_be_needless(self) -> bool:
@@ -179,8 +179,8 @@ class CycleSurges:
     def _look_again(self) -> None:
         try:
             if self._may_be_needless():
-                self.end_needless(*on_one_clock(self._deps.clusters.snapshot(), self._deps.ledger_store.read()))
-        except (ApiError, LedgerUnreadable) as error:
+                self.end_needless(*on_one_clock(self._deps.clusters.snapshot(), self._deps.record_store.read()))
+        except (ApiError, RecordsUnreadable) as error:
             _LOG.debug("failed to check whether the surges are still needed: %s", error)
 
     def _is_halted(self) -> bool:
@@ -223,7 +223,9 @@ class CycleSurges:
         check = recheck or self._recheck
         others = tuple(self._open.values())
         return self._note(
-            self.surge_runner.advance(record, recheck=check, troubled=self.load.troubled, records=others, rules=rules)
+            self.surge_runner.advance(
+                record, recheck=check, recovering=self.load.recovering, records=others, rules=rules
+            )
         )
 
     def _note(self, record: EvictionRecord) -> EvictionRecord:
@@ -234,9 +236,9 @@ class CycleSurges:
             self._ended.append(record)
         return record
 
-    def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
+    def _recheck(self, candidate: Candidate, record_list: RecordList) -> Refusal | None:
         victim = Victim(candidate=candidate, destination=None)
-        context = self._deps.contexts.reread(victim, ledger, self._deps.policy().policy, self.load)
+        context = self._deps.contexts.reread(victim, record_list, self._deps.policy().policy, self.load)
         if isinstance(context, Refusal):
             return context
         if self._measure_again is not None:

@@ -6,7 +6,7 @@ from itertools import chain
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.gains import add_gains
 from descheduler.cycle.state import CycleState
-from descheduler.ledger.expiry import ExpiryClock
+from descheduler.records.expiry import ExpiryClock
 from policies.totals.adding import add_entries, counts_after, with_first_moves, without_expired
 from policies.totals.drains import count_holds
 from policies.totals.moves import count_aftermath, count_moves, count_plan
@@ -25,7 +25,7 @@ class TotalsCounter:
 
     def count(self, account: Account, *, state: CycleState, written: Iterable[EvictionRecord]) -> Account:
         """Return the account after a cycle, which has `written` records since it read the ledger."""
-        records = state.ledger.records.updated(written)
+        records = state.record_list.records.updated(written)
         # Older moves have been counted for good. Observed ones are counted in groups, which must stay whole.
         offered = records.recent(after=counts_after(account), besides=is_observed)
         account = with_first_moves(account, (record.at for record in offered))

@@ -1,6 +1,6 @@
 """Measures the recent CPU usage of the pods that may be workers.
 
-This module decides nothing. `policies/eviction/rails/work_in_progress.py` says which pods those are,
+This module decides nothing. `policies/eviction/checks/work_in_progress.py` says which pods those are,
 and when one is idle.
 """
 
@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.saturation import Anchors
-from policies.eviction.rails.work_in_progress import is_busy
+from policies.eviction.checks.work_in_progress import is_busy
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.cluster import Node

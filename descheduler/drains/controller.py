@@ -10,12 +10,12 @@ from typing import Final
 from descheduler.drains.events import HoldEvents
 from descheduler.drains.finishing import MoveFinisher
 from descheduler.drains.starting import SurgeStarter
-from descheduler.ledger.expiry import NO_TIME_BELIEVED, ExpiryClock
-from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.surge import patches
 from descheduler.moves.surge.obstacles import ObstacleFinder
 from descheduler.moves.surge.undo import Reattachment, is_acknowledged, reattach
+from descheduler.records.expiry import NO_TIME_BELIEVED, ExpiryClock
+from descheduler.records.store import RecordStore, RecordsUnreadable
 from descheduler.reporting import event_reasons
 from descheduler.reporting.events import EventWriter, about_pod
 from descheduler.reporting.metrics import Metrics
@@ -24,9 +24,9 @@ from policies.drains.deadlines import end_of_surge
 from policies.drains.eligibility import is_observed
 from policies.drains.holds import HoldState
 from policies.drains.stakes import stake_of
+from policies.eviction.checks.stateful import is_single
 from policies.eviction.context import live_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.stateful import is_single
 from policies.model.policy import Policy
 from policies.values.cluster import PODS, REPLICA_SETS, Cluster, WorkloadRef
 from policies.values.controls import Controls
@@ -47,7 +47,7 @@ from sources.runtime import Clock
 _LOG: Final = logging.getLogger("descheduler.drains")
 _LOOK_EVERY: Final = 1.0
 _TIDY_EVERY: Final = 30.0
-_LEDGER_GOOD_FOR: Final = 30.0
+_RECORDS_GOOD_FOR: Final = 30.0
 _DELETE_AT_ONCE: Final = 100
 # Seconds between the phase GivingBack and the patch, in which the webhook learns to refuse and its last yes is used.
 _UNDO_AFTER: Final = 2.0
@@ -83,11 +83,11 @@ class DrainController:
         self._finisher = MoveFinisher(api, clock=clock, leads=deps.leads)
         self._obstacles = ObstacleFinder(api, clock=clock, namespace=namespace)
         self._rollouts = RolloutReader(api, clock)
-        self._ledger = LedgerStore(api, namespace=namespace, writer="", clock=clock)
+        self._record_list = RecordStore(api, namespace=namespace, writer="", clock=clock)
         self._records: tuple[EvictionRecord, ...] | None = None
         self._index: WorkloadIndex | None = None
         self._nudged = threading.Event()
-        self._looks_at = self._tidies_at = self._reads_ledger_at = 0.0
+        self._looks_at = self._tidies_at = self._reads_records_at = 0.0
         self._expiry = ExpiryClock(deps.clock, lambda: NO_TIME_BELIEVED)
         self._undoes_at: dict[str, float] = {}
         self._written: dict[str, tuple[set[str], EvictionHold]] = {}  # with the versions that it has replaced
@@ -229,11 +229,13 @@ class DrainController:
         return self._recent_records()
 
     def _recent_records(self) -> tuple[EvictionRecord, ...] | None:
-        if (at := self._deps.clock.monotonic()) >= self._reads_ledger_at:
-            self._reads_ledger_at = at + _LEDGER_GOOD_FOR
+        if (at := self._deps.clock.monotonic()) >= self._reads_records_at:
+            self._reads_records_at = at + _RECORDS_GOOD_FOR
             try:
-                self._records = self._ledger.read().records
-            except LedgerUnreadable as error:  # a surge in vain costs only time, which waiting for the ledger would too
+                self._records = self._record_list.read().records
+            except (
+                RecordsUnreadable
+            ) as error:  # a surge in vain costs only time, which waiting for the ledger would too
                 _LOG.warning("%s; drains go by what was last read", error)
         return self._records
 

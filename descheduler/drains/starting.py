@@ -6,7 +6,7 @@ from http import HTTPStatus
 from typing import Any, Final
 
 from descheduler.moves.surge import patches
-from descheduler.moves.surge.obstacles import NO_FENCE, ObstacleFinder
+from descheduler.moves.surge.obstacles import NO_ADMISSION_POLICY, ObstacleFinder
 from policies.drains.autoscalers import uncounting_annotations
 from policies.drains.deadlines import identify_drainer
 from policies.model.drains import Drains
@@ -16,7 +16,7 @@ from policies.values.surges import SURGE
 from sources.kube.api import ACCESS_PATH, ApiResponse, Conflict, Forbidden, KubeApi, NotFound, StatusError
 from sources.kube.decode.fields import decode_checked
 from sources.kube.decode.objects import decode_cordoner, decode_node
-from sources.kube.surge.fence import has_extended_fence
+from sources.kube.surge.admission_policy import has_current_admission_policy
 from sources.runtime import Clock
 
 _SHARED_FOR: Final = 2.0  # seconds
@@ -79,7 +79,9 @@ class SurgeStarter:
             return None
         if (raw["metadata"].get("annotations") or {}).get(SURGE) != pod.annotations.get(SURGE):
             return None
-        if why := self._obstacles.look_around(pod, raw) or (None if has_extended_fence(self._api) else NO_FENCE):
+        if why := self._obstacles.look_around(pod, raw) or (
+            None if has_current_admission_policy(self._api) else NO_ADMISSION_POLICY
+        ):
             return why
         stand_in = patches.read_stand_in(self._api, pod)
         if stand_in is None or not self._leads():

@@ -14,12 +14,12 @@ from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
 
 from descheduler.evictor import AnswerKind, EvictionAnswer, Evictor
-from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable, name_for
 from descheduler.moves.surge.runner import SurgeRunner
+from descheduler.records.store import RecordList, RecordStore, RecordsUnreadable, name_for
+from policies.eviction.checks.order import Trait, checks_with
+from policies.eviction.checks.surge import NO_SURGE
+from policies.eviction.checks.work import moves_only_while_idle
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import Trait, rails_with
-from policies.eviction.rails.surge import NO_SURGE
-from policies.eviction.rails.work import moves_only_while_idle
 from policies.eviction.slow_starts import time_to_start
 from policies.plans.purposes.base import PlanPurpose
 from policies.surge import state_machine
@@ -52,7 +52,7 @@ LEASE: Final = "lease"
 
 What to do: Wait for the new leader to decide again.
 """
-LEDGER: Final = "ledger"
+RECORD_KEEPING: Final = "ledger"
 STOPPING: Final = "stopping"
 """The descheduler is shutting down.
 
@@ -109,7 +109,7 @@ class EvictionAttempt:
 class Revalidate(Protocol):
     """Checks a victim again on fresh state."""
 
-    def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+    def __call__(self, victim: Victim, *, record_list: RecordList, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Return the victim, possibly with a new destination, or a refusal if it may no longer be evicted."""
         ...
 
@@ -120,7 +120,7 @@ class EvictionOptions:
 
     `draft` builds a victim's record except for its name and state. `good_for` is how many seconds the decision stays
     valid. A victim that has not been tried by then is refused. `extra_time` adds the seconds that it took to renew the
-    decision. `waited_for` names the rails whose refusals are temporary and are retried.
+    decision. `waited_for` names the safety checks whose refusals are temporary and are retried.
     `surge_runner` starts surges, and `plan` names the plan that they belong to, if any.
     `announce` waits until the extender knows a new record, and returns whether that took time. `confirm` may still
     refuse a plain eviction because nothing would follow its record.
@@ -131,7 +131,7 @@ class EvictionOptions:
     retry_for: float
     good_for: float
     draft: Callable[[Victim], EvictionRecord]
-    waited_for: Collection[str] = rails_with(Trait.EVICTION_WAITS)
+    waited_for: Collection[str] = checks_with(Trait.EVICTION_WAITS)
     surge_runner: SurgeRunner | None = None
     plan: str = ""
     announce: Callable[[EvictionRecord], bool] = lambda _: False
@@ -147,7 +147,7 @@ class EvictionDependencies:
     the decision; the new one may forbid evictions. `lock` is held from the last check until the record is written.
     """
 
-    ledger_store: LedgerStore
+    record_store: RecordStore
     leads: Callable[[], bool]
     stopping: Callable[[], bool]
     outdated: Callable[[], bool]
@@ -239,7 +239,7 @@ class _PendingEviction:
         checked = self._barred() or self._check(done)
         if isinstance(checked, Refusal):
             # A budget that dropped to 0 since the last attempt can recover, as after a 429, so keep retrying.
-            waits = self._record is not None and checked.rail in self._options.waited_for
+            waits = self._record is not None and checked.check in self._options.waited_for
             return EvictionAnswer(AnswerKind.BARRED, str(checked)) if waits else checked
         self._victim = checked
         return self._call()
@@ -274,14 +274,14 @@ class _PendingEviction:
     def _claim(self, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Revalidate against the latest ledger and cluster, then write the record if there is none yet."""
         try:
-            ledger = self._deps.ledger_store.read_again()
-        except LedgerUnreadable as error:
-            return Refusal(LEDGER, str(error), Scope.CLUSTER)
-        others = ledger if self._record is None else ledger.without(self._record.name)
-        checked = self._revalidate(self._victim, ledger=others, done=done)
+            record_list = self._deps.record_store.read_again()
+        except RecordsUnreadable as error:
+            return Refusal(RECORD_KEEPING, str(error), Scope.CLUSTER)
+        others = record_list if self._record is None else record_list.without(self._record.name)
+        checked = self._revalidate(self._victim, record_list=others, done=done)
         if isinstance(checked, Refusal) or self._record is not None or not self._writes():
             return checked
-        written = self._write(checked, ledger)
+        written = self._write(checked, record_list)
         if isinstance(written, Refusal):
             return written
         self._record = written
@@ -294,31 +294,31 @@ class _PendingEviction:
         """Return whether this run writes eviction records. Of the observers, only the leader does."""
         return not self._options.observing or self._deps.leads()
 
-    def _write(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:
+    def _write(self, victim: Victim, record_list: RecordList) -> EvictionRecord | Refusal:
         observing = self._options.observing
-        name = name_for(victim.candidate.pod.uid, ledger.records, observing=observing)
+        name = name_for(victim.candidate.pod.uid, record_list.records, observing=observing)
         if isinstance(name, Refusal):
             return name
         state = RecordState.OBSERVED if observing else RecordState.INTENT
-        draft = self._draft(victim, ledger)
+        draft = self._draft(victim, record_list)
         if isinstance(draft, Refusal):
             return draft
         try:
-            return self._deps.ledger_store.write(draft, name=name, state=state)
+            return self._deps.record_store.write(draft, name=name, state=state)
         except api.AlreadyExists:
-            return Refusal(LEDGER, f"another process already wrote record {name}; a pod is never evicted twice")
+            return Refusal(RECORD_KEEPING, f"another process already wrote record {name}; a pod is never evicted twice")
         except api.ApiError as error:
-            return Refusal(LEDGER, f"failed to write record {name}, so the pod is not evicted: {error}")
+            return Refusal(RECORD_KEEPING, f"failed to write record {name}, so the pod is not evicted: {error}")
 
-    def _draft(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:
+    def _draft(self, victim: Victim, record_list: RecordList) -> EvictionRecord | Refusal:
         draft = self._options.draft(victim)
         surge_runner = self._options.surge_runner
         if not victim.candidate.surge:
             return draft
-        # The rails that a surge waives must never be waived for a plain eviction.
+        # The safety checks that a surge waives must never be waived for a plain eviction.
         if surge_runner is None:
             return Refusal(NO_SURGE, "this run cannot detach pods")
-        prepared = surge_runner.prepare(draft, victim.candidate, plan=self._options.plan, records=ledger.records)
+        prepared = surge_runner.prepare(draft, victim.candidate, plan=self._options.plan, records=record_list.records)
         # A plan may be observed while single evictions are enforced.
         if self._options.observing and not isinstance(prepared, Refusal):
             return state_machine.in_phase(prepared, SurgePhase.OBSERVED)
@@ -335,20 +335,20 @@ class _PendingEviction:
         if barred is not None:
             return replace(barred, message=f"{barred.message}; detected after the record was written")
         if self._record is not None:
-            self._deps.ledger_store.calling(self._record)
+            self._deps.record_store.calling(self._record)
         return self._options.evictor.evict(self._victim.candidate.pod)
 
     def _refused(self, refusal: Refusal) -> EvictionAttempt:
         if self._record is None:
             return EvictionAttempt(victim=self._victim, refusal=refusal)
         answer = EvictionAnswer(AnswerKind.NOT_CALLED, str(refusal))
-        record = self._deps.ledger_store.conclude(self._record, answer)
+        record = self._deps.record_store.conclude(self._record, answer)
         return EvictionAttempt(victim=self._victim, record=record, answer=answer, refusal=refusal)
 
     def _concluded(self, answer: EvictionAnswer) -> EvictionAttempt:
         record = self._record
         if record is not None and not self._surges():
-            record = self._deps.ledger_store.conclude(record, answer)
+            record = self._deps.record_store.conclude(record, answer)
         return EvictionAttempt(victim=self._victim, record=record, answer=answer)
 
 

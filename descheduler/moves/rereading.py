@@ -16,13 +16,13 @@ from functools import partial
 from itertools import filterfalse
 from typing import Any, Final, Protocol
 
-from descheduler.ledger.store import Ledger, on_one_clock
 from descheduler.moves.surge.obstacles import ObstacleFinder
+from descheduler.records.store import RecordList, on_one_clock
+from policies.eviction.checks.cluster import NO_EXTENDER, READABLE
+from policies.eviction.checks.order import first_halt
+from policies.eviction.checks.pod import SCOPE
 from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.cluster import NO_EXTENDER, READABLE
-from policies.eviction.rails.order import first_halt
-from policies.eviction.rails.pod import SCOPE
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces, opted_in_namespaces, relies_on_enrolment
 from policies.values.cluster import PODS, Cluster
@@ -49,7 +49,7 @@ _LONGEST_REUSE: Final = 15.0  # seconds; far less than a watch may lag
 
 
 class StopTracker:
-    """Remembers for how long each cluster-wide rail has refused all evictions. The cycle writes, any thread reads.
+    """Remembers for how long each cluster-wide check has refused all evictions. The cycle writes, any thread reads.
 
     `lasting` has the refusals that have held for a minute. A shorter stop is not worth undoing any work for.
     `unreached` is why the last probe of the steering webhook failed.
@@ -62,9 +62,9 @@ class StopTracker:
 
     def note(self, stops: Iterable[Refusal], *, at: float) -> None:
         """Take the stops that hold at `at` (monotonic seconds)."""
-        holding = {stop.rail: stop for stop in stops}
-        self._since = {rail: self._since.get(rail, at) for rail in holding}
-        self.lasting = tuple(stop for rail, stop in holding.items() if at - self._since[rail] >= _LASTING)
+        holding = {stop.check: stop for stop in stops}
+        self._since = {check: self._since.get(check, at) for check in holding}
+        self.lasting = tuple(stop for check, stop in holding.items() if at - self._since[check] >= _LASTING)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -111,7 +111,7 @@ class ControlsReader:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
         pod = candidate.pod
         steered = not policy.serves_every_scheduler(candidate.rule)
-        if not policy.acts_in(pod.namespace):  # whatever the rails have said
+        if not policy.acts_in(pod.namespace):  # whatever the safety checks have said
             return Refusal(SCOPE, policy.why_observing(pod.namespace))
         enrolled = frozenset({pod.namespace} if steered and relies_on_enrolment(pod, policy) else ())
         cluster = Cluster(now=0.0, enrolled=enrolled)
@@ -293,7 +293,7 @@ class ContextReader:
     scales: ScaleReader | None = None
 
     def reread(
-        self, victim: Victim, ledger: Ledger, policy: Policy, load: KnownLoad, *, observing: bool = False
+        self, victim: Victim, record_list: RecordList, policy: Policy, load: KnownLoad, *, observing: bool = False
     ) -> EvictionContext | Refusal:
         """Return the current context of a victim's eviction, or a refusal if the cluster cannot be read."""
         controls = self.controls
@@ -305,14 +305,14 @@ class ContextReader:
             cluster = self.scales.add_to(cluster, policy, only=controller_refs(victim.candidate.pod), fresh=True)
         if policy.enrols:
             cluster = EnrolmentReader(controls.api, controls.namespace, controls.clock).add_to(cluster, policy)
-        cluster, ledger = on_one_clock(cluster, ledger)
+        cluster, record_list = on_one_clock(cluster, record_list)
         context = live_context(
             cluster,
             policy,
             own_namespace=controls.namespace,
             observing=observing,
             controls=controls.read(policy),
-            records=ledger.records,
+            records=record_list.records,
             load=load,
             lookups=None,  # `SurgeRunner.prepare` asks anew before a surge starts
         )

@@ -9,7 +9,6 @@ from typing import Final, Protocol
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable, on_one_clock
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
 from descheduler.moves.surge.runner import SurgeRunner
@@ -17,6 +16,7 @@ from descheduler.plans.autoscalers import AutoscalerWatch
 from descheduler.plans.extender_leases import Replicas
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.store import PlanSlotStore, PlanStore
+from descheduler.records.store import RecordList, RecordStore, RecordsUnreadable, on_one_clock
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.reporter import Reporter
 from policies.eviction.context import EvictionContext, live_context
@@ -135,7 +135,7 @@ class ClusterReader(ClusterSource, Protocol):
 class PlanDependencies:
     """The collaborators for computing and executing plans.
 
-    Plans have their own `ledger_store`, because the store of the descheduling cycles would settle a record just
+    Plans have their own `record_store`, because the store of the descheduling cycles would settle a record just
     before a plan requests its eviction. `policy` returns the current policy, which may be newer than the plan's.
     `pause` sleeps and returns True if the process is stopping. `rejection` returns what is wrong with the newest
     policy, if anything.
@@ -147,7 +147,7 @@ class PlanDependencies:
     store: PlanStore
     slot: PlanSlotStore
     replicas: Replicas
-    ledger_store: LedgerStore
+    record_store: RecordStore
     events: EventWriter
     reporter: Reporter
     metrics: PlanMetrics
@@ -197,8 +197,8 @@ class PlanDependencies:
         measured, at = self.latest()
         if measured.meter is not None and at < self._stale_before():  # a single run has only one cycle
             try:
-                measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.ledger_store.read()))
-            except (ApiError, LedgerUnreadable) as error:
+                measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.record_store.read()))
+            except (ApiError, RecordsUnreadable) as error:
                 return replace(self.load, samples=Samples(failure=str(error)))
             if self.latest()[1] < self._stale_before():
                 return replace(self.load, samples=Samples(failure="measuring took longer than signals.staleAfter"))
@@ -213,7 +213,7 @@ class PlanDependencies:
         return self.clock.monotonic() - self.policy().policy.signals.stale_after
 
     def context(
-        self, cluster: Cluster, ledger: Ledger, policy: Policy, load: KnownLoad, *, observing: bool
+        self, cluster: Cluster, record_list: RecordList, policy: Policy, load: KnownLoad, *, observing: bool
     ) -> EvictionContext:
         """Return the context in which a whole plan is solved or validated."""
         return live_context(
@@ -222,24 +222,30 @@ class PlanDependencies:
             own_namespace=self.namespace,
             observing=observing,
             controls=Controls(),  # the planner has checked them, and `reread` does before each step
-            records=ledger.records,
+            records=record_list.records,
             load=load,
             lookups=self.surge_runner(),
         )
 
     def reread(
-        self, victim: Victim, ledger: Ledger, policy: Policy, *, observing: bool = False, load: KnownLoad | None = None
+        self,
+        victim: Victim,
+        record_list: RecordList,
+        policy: Policy,
+        *,
+        observing: bool = False,
+        load: KnownLoad | None = None,
     ) -> EvictionContext | Refusal:
         """Return the current context of a step's eviction, or a refusal if the cluster cannot be read."""
         return ContextReader(self.reader, self.controls).reread(
-            victim, ledger, policy, load or self.load, observing=observing
+            victim, record_list, policy, load or self.load, observing=observing
         )
 
     def surge_runner(self) -> SurgeRunner:
         """Return a `SurgeRunner` that carries out surges and writes their records on behalf of plans."""
         return SurgeRunner(
             self.api,
-            ledger_store=self.ledger_store,
+            record_store=self.record_store,
             clock=self.clock,
             controls=self.controls,
             policy=self.policy,

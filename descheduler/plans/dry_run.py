@@ -7,7 +7,7 @@ from typing import Final, Literal
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem.by_purpose import ComputedPlan, SolveInput
 from descheduler.plans.solve.request_solver import PendingExplanation, PlanSolver
-from descheduler.plans.solve.solve_order import first_turn, leaves_unheld_pods
+from descheduler.plans.solve.solve_order import first_turn, leaves_unreserved_pods
 from descheduler.plans.solve.why_not import explain
 from descheduler.solver.solution import Proof, Solver, Stop, tally
 from policies.eviction.context import preview_context
@@ -17,7 +17,7 @@ from policies.model.policy import Policy, enforcing_in
 from policies.plans.end_state import end_state
 from policies.plans.kept_room import moves_left, why_not_quiet
 from policies.plans.observed import as_if_listed, describe_unlisted, unlisted_in
-from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS, UNHELD_PODS
+from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS, UNRESERVED_PODS
 from policies.values.plans import Plan
 from policies.values.recent_cpu import assume_steady
 from policies.values.tolerances import NO_TOLERANCES
@@ -94,9 +94,9 @@ class DryRunner:
         policy = self.policy if price is None else _at_price(self.policy, price)
         question = replace(self._question(policy, everywhere=everywhere), purpose=first_turn(PENDING_PODS, policy))
         first = self._solver.compute(question, replace(_TEMPLATE, hold=policy.plan.hold), stop)
-        if first.plan is not None or not leaves_unheld_pods(question.purpose, first):
+        if first.plan is not None or not leaves_unreserved_pods(question.purpose, first):
             return first
-        second = self._solver.compute(replace(question, purpose=UNHELD_PODS), _TEMPLATE, stop)
+        second = self._solver.compute(replace(question, purpose=UNRESERVED_PODS), _TEMPLATE, stop)
         return first if second.plan is None and first.solution is not None else second
 
     def attempt_room(self, stop: Stop) -> RoomDryRun | None:

@@ -5,7 +5,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
 
-from descheduler.ledger.store import Ledger
+from descheduler.records.store import RecordList
 from policies.buoyancy.expected_use import ExpectedUse
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.placeholders import IDLE_CORES, is_among
@@ -29,7 +29,7 @@ class LoadMeter(Protocol):
         """Return that load with the use of a few pods, which are queried by name."""
         ...
 
-    def renew(self, cluster: Cluster, ledger: Ledger) -> None:
+    def renew(self, cluster: Cluster, record_list: RecordList) -> None:
         """Measure the nodes again and hand the planner a new meter, in place of a cycle that does not come."""
         ...
 

@@ -63,7 +63,7 @@ class NoPlanReporter:
             deps.events.tell(
                 event
                 for pod, refusal in pods
-                for event in outcome.no_plan_events([pod], refusal.message, key=refusal.rail)
+                for event in outcome.no_plan_events([pod], refusal.message, key=refusal.check)
             )
             if alone and why != self.memory.why_none:
                 deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())

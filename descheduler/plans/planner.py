@@ -22,7 +22,6 @@ from functools import partial
 from typing import Final
 
 from descheduler import evictor
-from descheduler.ledger.store import Ledger, LedgerUnreadable
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.measurements import LastCycle
 from descheduler.plans.no_plan import NoPlanReporter
@@ -45,16 +44,17 @@ from descheduler.plans.solve.request_solver import (
     RequestSolver,
     good_until,
 )
-from descheduler.plans.solve.solve_order import first_turn, leaves_unheld_pods
+from descheduler.plans.solve.solve_order import first_turn, leaves_unreserved_pods
 from descheduler.plans.solve.why_not import explain
+from descheduler.records.store import RecordList, RecordsUnreadable
 from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
+from policies.eviction.checks.cluster import find_lagging_replica
 from policies.eviction.halting import find_halt
-from policies.eviction.rails.cluster import find_lagging_replica
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.observed import without_observed_plans
-from policies.plans.purposes.registry import UNHELD_PODS
+from policies.plans.purposes.registry import UNRESERVED_PODS
 from policies.values.formatting import format_duration
 from policies.values.plans import KEEP_ROOM, RULE
 from policies.values.pods import Pod
@@ -102,25 +102,25 @@ class Planner:
 
     def settle(self) -> bool:
         """Try to determine the outcome of unanswered eviction calls. Return True if none remain."""
-        ledger_store = self.deps.ledger_store
-        if ledger_store.open_calls:
-            self._read_ledger()
-        return not ledger_store.open_calls
+        record_store = self.deps.record_store
+        if record_store.open_calls:
+            self._read_records()
+        return not record_store.open_calls
 
     def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
         """Clear the reported reason for having no plan once the affected pods are bound or gone."""
         self._no_plan.expire(pods)
 
     def _take_turns(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
-        """Solve for the request. If that gives no plan, solve a second time for the unheld pods that it left out."""
-        # Under steering by webhook there is no extender. All Pending pods are then unheld, and get the first turn.
+        """Solve for the request. If that gives no plan, solve again for the unreserved pods that it left out."""
+        # Under steering by webhook there is no extender. All Pending pods are then unreserved, and get the first turn.
         request = request.serving(first_turn(request.purpose, loaded.policy))
         first = self._take_turn(request, loaded, queue)
-        if first.plan or first.outcome in _INTERRUPTED or not leaves_unheld_pods(request.purpose, first.computed):
+        if first.plan or first.outcome in _INTERRUPTED or not leaves_unreserved_pods(request.purpose, first.computed):
             return first
 
         queue.resume()
-        second_request = queue.with_measurements(request.serving(UNHELD_PODS))
+        second_request = queue.with_measurements(request.serving(UNRESERVED_PODS))
         second = self._take_turn(second_request, loaded, queue)
         # If neither turn found a plan, the caller gets the result that says why.
         first_says_why = first.verdict is not None or (request.observed and first.outcome == SAME_STATE)
@@ -237,10 +237,10 @@ class Planner:
 
     def _serve(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         """Hand the request to the controller of its trigger, or else compute and run a plan."""
-        ledger = self._read_ledger()
-        if isinstance(ledger, LedgerUnreadable):
-            return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
-        request_solver = self._new_request_solver(request, loaded, queue, ledger)
+        record_list = self._read_records()
+        if isinstance(record_list, RecordsUnreadable):
+            return PlanningResult(outcome=UNREADABLE, detail=str(record_list))
+        request_solver = self._new_request_solver(request, loaded, queue, record_list)
 
         controller = self.controllers.get(request.trigger)
         if controller is not None:
@@ -250,23 +250,23 @@ class Planner:
             return plan_run.blocking()
         return plan_run.plain()
 
-    def _read_ledger(self) -> Ledger | LedgerUnreadable:
+    def _read_records(self) -> RecordList | RecordsUnreadable:
         """Read the ledger, and settle the eviction calls that got no answer by looking whether their pods still run."""
         try:
-            ledger_store = self.deps.ledger_store
+            record_store = self.deps.record_store
             pod_still_runs = partial(evictor.recorded_pod_runs, self.deps.api)
-            return ledger_store.settle(ledger_store.read(), runs=pod_still_runs)
-        except LedgerUnreadable as error:
+            return record_store.settle(record_store.read(), runs=pod_still_runs)
+        except RecordsUnreadable as error:
             return error
 
     def _new_request_solver(
-        self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue, ledger: Ledger
+        self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue, record_list: RecordList
     ) -> RequestSolver:
         policy = loaded.policy
         if request.is_shown_once(policy):
             # Earlier observed plans moved no pod, so their records must not count against this plan.
-            records = ledger.records.replaced_by(without_observed_plans(ledger.records))
-            ledger = replace(ledger, records=records)
+            records = record_list.records.replaced_by(without_observed_plans(record_list.records))
+            record_list = replace(record_list, records=records)
         unhurried = _is_for_pending_pods(request) and policy.paces_plans and not policy.plan.blocking
         return RequestSolver(
             deps=self.deps,
@@ -274,7 +274,7 @@ class Planner:
             memory=self.memory,
             request=request,
             loaded=loaded,
-            ledger=ledger,
+            record_list=record_list,
             queue=queue,
             give_way=partial(self._give_way, queue) if unhurried or request.observed else None,
         )

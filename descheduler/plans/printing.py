@@ -113,7 +113,7 @@ def as_json(
         "waiting": list(map(str, waiting(computed))),
         "forbidden": None if verdict is None else as_fields(verdict),
         "leftOut": _refusals(built.left_out.values()) if built else [],
-        "fixed": dict(_rails(built)) if built else {},
+        "fixed": dict(_checks(built)) if built else {},
         "fixedExample": _examples(built) if built else {},
     }
     if room is not None:
@@ -193,13 +193,13 @@ def _refusals(refusals: Iterable[Refusal]) -> list[str]:
     return [str(refusal) for refusal in refusals]
 
 
-def _rails(built: BuiltProblem) -> Counter[str]:
-    return Counter(refusal.rail for refusal in built.fixed.values())
+def _checks(built: BuiltProblem) -> Counter[str]:
+    return Counter(refusal.check for refusal in built.fixed.values())
 
 
 def _examples(built: BuiltProblem) -> dict[str, str]:
-    """Return one example refusal message for each rail."""
-    return {refusal.rail: refusal.message for refusal in reversed(tuple(built.fixed.values()))}
+    """Return one example refusal message for each safety check."""
+    return {refusal.check: refusal.message for refusal in reversed(tuple(built.fixed.values()))}
 
 
 def _why(computed: ComputedPlan) -> str:
@@ -313,12 +313,12 @@ def _number(value: float | None) -> str:
 
 
 def _stay(built: BuiltProblem) -> Iterator[str]:
-    """Yield a line for each rail that keeps bound pods in place, with an example refusal."""
+    """Yield a line for each safety check that keeps bound pods in place, with an example refusal."""
     if built.fixed:
         yield f"Safety checks keep {format_count(len(built.fixed), 'pod')} in place:"
     examples = _examples(built)
-    for rail, count in _rails(built).most_common():
-        yield f"  {format_count(count, 'pod')}{', for example' if count > 1 else ''}: {examples[rail]} ({rail})"
+    for check, count in _checks(built).most_common():
+        yield f"  {format_count(count, 'pod')}{', for example' if count > 1 else ''}: {examples[check]} ({check})"
 
 
 def _lines(computed: ComputedPlan) -> Iterator[str]:
@@ -330,7 +330,7 @@ def _lines(computed: ComputedPlan) -> Iterator[str]:
     )
     if built is not None:
         yield from (
-            f"not placed: {refusal.message if refusal.rail == NOT_PLACED else refusal}"
+            f"not placed: {refusal.message if refusal.check == NOT_PLACED else refusal}"
             for refusal in built.left_out.values()
         )
         yield from _stay(built)

@@ -12,7 +12,7 @@ from descheduler.plans import end_reasons, outcome
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution.keeper_jobs import end_abandoned_keepers
 from descheduler.plans.store import closed
-from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
 from policies.plans import lifecycle
 from policies.plans.observed import repeats_observed

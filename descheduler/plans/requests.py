@@ -14,7 +14,7 @@ from policies.model.policy import Policy
 from policies.plans.node_bound_pods import tie_of
 from policies.plans.observed import observes_beside
 from policies.plans.purposes.base import PlanPurpose
-from policies.plans.purposes.registry import PENDING_PODS, UNHELD_PODS, enabled_purposes, purpose_of
+from policies.plans.purposes.registry import PENDING_PODS, UNRESERVED_PODS, enabled_purposes, purpose_of
 from policies.values import cluster
 from policies.values.plans import RELIEF, RULE, UNHELD
 from policies.values.pods import Pod
@@ -71,7 +71,7 @@ class PlanRequest:
 
     def serving(self, purpose: PlanPurpose) -> PlanRequest:
         """Return the request as it is solved in one of its turns."""
-        return replace(self, trigger=UNHELD, purpose=purpose) if purpose is UNHELD_PODS else self
+        return replace(self, trigger=UNHELD, purpose=purpose) if purpose is UNRESERVED_PODS else self
 
 
 @dataclass(slots=True)

@@ -9,7 +9,6 @@ from typing import Any, Final
 
 from prometheus_client import CollectorRegistry
 
-from descheduler.ledger.store import EmptyLedgerStore, LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import StopTracker
 from descheduler.plans.dependencies import ClusterReader, PlanDependencies, PlanMetrics
@@ -28,11 +27,12 @@ from descheduler.plans.solve.request_solver import (
     RequestSolver,
 )
 from descheduler.plans.store import PlanSlotStore, PlanStore
+from descheduler.records.store import EmptyRecordStore, RecordStore
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.reporter import Reporter
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.solution import Solver
-from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
+from policies.eviction.checks.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.plan import Plan
 from policies.plans.observed import observes_beside
@@ -271,7 +271,7 @@ class PlanService:
             replicas=self.replicas,
             keeper_image=setting.keeper_image,
             # A separate writer ID, or the cycles would settle a record whose eviction a plan is about to request.
-            ledger_store=(LedgerStore if setting.installed else EmptyLedgerStore)(
+            record_store=(RecordStore if setting.installed else EmptyRecordStore)(
                 setting.api,
                 namespace=setting.namespace,
                 writer=f"{setting.holder}/plan",
@@ -355,7 +355,7 @@ class PlanService:
             if not self._setting.leads() or self.planner.ready() or self._setting.stop.wait(_CLEANUP_PAUSE):
                 break
         self.planner.settle()
-        self.planner.deps.ledger_store.see_settled(self.planner.settle, stop=self._setting.stop)
+        self.planner.deps.record_store.see_settled(self.planner.settle, stop=self._setting.stop)
 
     def details(self) -> dict[str, Any]:
         """Return the planning status for `/readyz`."""

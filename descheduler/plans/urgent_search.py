@@ -7,12 +7,12 @@ evicted a pod.
 
 from dataclasses import dataclass, field, replace
 
-from descheduler.ledger.store import LedgerUnreadable
 from descheduler.plans.execution.guard import AbortWatcher, PlanGuard, RepairStop
 from descheduler.plans.requests import PlanRequest
 from descheduler.plans.solve.request_solver import PlanningResult, RequestSolver
-from descheduler.plans.solve.solve_order import first_turn, leaves_unheld_pods
-from policies.plans.purposes.registry import UNHELD_PODS
+from descheduler.plans.solve.solve_order import first_turn, leaves_unreserved_pods
+from descheduler.records.store import RecordsUnreadable
+from policies.plans.purposes.registry import UNRESERVED_PODS
 from policies.values.plans import Plan
 
 
@@ -45,15 +45,17 @@ class RivalSearch:
 
     def _has_plan(self, request: PlanRequest, guard: PlanGuard) -> bool:
         try:
-            trial = replace(self.running, request=request, ledger=guard.deps.ledger_store.read())
-        except LedgerUnreadable:
+            trial = replace(self.running, request=request, record_list=guard.deps.record_store.read())
+        except RecordsUnreadable:
             return False
         found = trial.first_plan(Plan(name="trial", trigger=request.trigger), stop=RepairStop(AbortWatcher(guard)))
         if isinstance(found, PlanningResult):
             return False
         trial.memory.learn(found, again=found.plan is not None)
         if found.plan is None or not found.plan.disruptions:
-            return leaves_unheld_pods(request.purpose, found) and self._has_plan(request.serving(UNHELD_PODS), guard)
+            return leaves_unreserved_pods(request.purpose, found) and self._has_plan(
+                request.serving(UNRESERVED_PODS), guard
+            )
         # The running plan's own replacements are pending for a while, too.
         own = {entry.workload for entry in guard.plan.entries} - {None}
         if request.relief:

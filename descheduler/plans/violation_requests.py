@@ -47,12 +47,12 @@ class ViolationRequests:
 
 
 def _without_destination(outcomes: Iterable[Outcome], context: EvictionContext) -> Iterator[MisplacedPod]:
-    """Yield each unmended violation's best pod that passed the rails, and that the extender would steer."""
+    """Yield each unmended violation's best pod that passed the safety checks, and that the extender would steer."""
     for outcome in outcomes:
         settings = context.policy.rules.get(outcome.proposal.rule)
         if outcome.victim is None and settings is not None and type(settings) in CHECKS:
             lacking = (
-                candidate for candidate, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE}
+                candidate for candidate, refusal in outcome.refused if refusal.check in {NO_DESTINATION, NO_USEFUL_MOVE}
             )
             best = next((candidate for candidate in lacking if context.is_steered(candidate.pod)), None)
             if best is not None:

@@ -11,8 +11,8 @@ from threading import Event
 from typing import Final
 
 from descheduler.cycle.cycle import Cycle
-from descheduler.ledger.store import LedgerStore
 from descheduler.process.leader_election import Elector
+from descheduler.records.store import RecordStore
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.metrics import Metrics
 from policies.model.loading import LoadedPolicy
@@ -44,7 +44,7 @@ class CycleRunner:
     """
 
     cycle: Cycle
-    ledger_store: LedgerStore
+    record_store: RecordStore
     elector: Elector
     policy: Callable[[], LoadedPolicy]
     metrics: Metrics
@@ -140,5 +140,5 @@ class CycleRunner:
             holder = self.elector.other or "an unknown process"
             raise NotLeading(f"the lease {self.elector.terms.name} is held by {holder}")
         result = self._run(loaded, surge_wait=_SURGE_WAIT)
-        self.ledger_store.see_settled(self.cycle.settle, stop=self.stop)
+        self.record_store.see_settled(self.cycle.settle, stop=self.stop)
         return result

@@ -108,8 +108,8 @@ def _decisions(result: CycleResult) -> Table:
         pad_edge=False,
     )
     for line in result.decisions:
-        why = f"{line.message} ({line.rail})" if line.rail else line.reason
-        why += " (replacement first)" if line.surge and not line.rail else ""
+        why = f"{line.message} ({line.check})" if line.check else line.reason
+        why += " (replacement first)" if line.surge and not line.check else ""
         kind = "blocked" if line.kind is DecisionKind.REFUSED else line.kind
         cells = (kind, line.rule, str(line.pod or "-"), line.node or "-", line.destination or "-", why)
         table.add_row(*(Text(cell) for cell in cells), style=_STYLES[line.kind])

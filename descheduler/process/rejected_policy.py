@@ -7,9 +7,9 @@ import threading
 
 from descheduler.consolidation import patches
 from descheduler.cycle.enrolment import EnrolmentController
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.surge.undo import Undoer
 from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.records.store import RecordStore
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import Reporter
 from policies.values.handover import OpenCause
@@ -35,8 +35,8 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
         Reporter(api, namespace=namespace).write_status(Status({State.POLICY_REJECTED: cause}))
 
         # Give the pods that surges have detached back to their ReplicaSets.
-        ledger_store = LedgerStore(api, namespace=namespace, writer=holder, clock=clock)
-        undoer = Undoer(api, ledger_store=ledger_store, clock=clock, namespace=namespace, leads=elector.leads)
+        record_store = RecordStore(api, namespace=namespace, writer=holder, clock=clock)
+        undoer = Undoer(api, record_store=record_store, clock=clock, namespace=namespace, leads=elector.leads)
         undoer.give_back_all("the policy was rejected")
 
         # Do not let new pods be sent to a second scheduler that is down.

@@ -13,9 +13,9 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Final
 
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.surge.undo import Undoer, youngest_first
 from descheduler.process.config import DeschedulerConfig
+from descheduler.records.store import RecordStore
 from descheduler.reporting.metrics import Metrics
 from policies.drains.holds import as_record, in_phase, is_detached_for_drain
 from policies.values.cluster import DEPLOYMENTS, NAMESPACES, PODS
@@ -165,7 +165,7 @@ class RemovalWatcher:
 def _undoer(setting: DeschedulerConfig, *, leads: Callable[[], bool], final: bool = False) -> Undoer:
     return Undoer(
         setting.api,
-        ledger_store=LedgerStore(setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock),
+        record_store=RecordStore(setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock),
         clock=setting.clock,
         namespace=setting.namespace,
         leads=leads,

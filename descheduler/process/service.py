@@ -19,13 +19,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 from descheduler.cycle.cycle import Cycle
 from descheduler.drains.controller import DrainController
-from descheduler.ledger.store import crd_is_missing
 from descheduler.process.config import DeschedulerConfig
 from descheduler.process.cycle_runner import CYCLES_TASK, CycleRunner
 from descheduler.process.leader_election import Elector, LeaseSettings
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
 from descheduler.process.removal import RemovalWatcher, give_back_own
 from descheduler.process.wiring import Wiring
+from descheduler.records.store import crd_is_missing
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.metrics import Metrics
 from policies.buoyancy.saturation import Measured
@@ -87,7 +87,7 @@ class Process:
         )
         self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run checks
         self.planned: PlanningResult | None = None
-        self.handover = self._wiring.closed_node_controller(None)  # the loop replaces it by one that has a watch
+        self.node_closer = self._wiring.closed_node_controller(None)  # the loop replaces it by one that has a watch
         self._cycle: Cycle | None = None
 
         # Only the loop has these. `assemble` builds them.
@@ -153,7 +153,7 @@ class Process:
         return result
 
     def _single_run_planner(self, policy: Policy) -> PlanService | None:
-        return self._wiring.plan_service(None, self.handover) if enabled_purposes(policy) else None
+        return self._wiring.plan_service(None, self.node_closer) if enabled_purposes(policy) else None
 
     # ------------------------------------------------------------------ the loop
 
@@ -184,12 +184,12 @@ class Process:
         setting = self.setting
         watch_settings = WatchSettings(health=self.health, clock=setting.clock, seed=setting.seed)
         watch = self._watch = ClusterWatch(setting.api, settings=watch_settings, on_change=self._on_change)
-        self.handover = self._wiring.closed_node_controller(watch)
+        self.node_closer = self._wiring.closed_node_controller(watch)
         self.holds = self._wiring.drain_controller(watch)
         self.removal = RemovalWatcher(
             setting, watch=watch, holds=self.holds.reflector, metrics=self.metrics, leads=self.elector.leads
         )
-        plans = self._plans = self._wiring.plan_service(watch, self.handover)
+        plans = self._plans = self._wiring.plan_service(watch, self.node_closer)
         runner = self._loop_runner = self._build_runner(watch, plans)
         # A new leader has measured nothing yet. Its planner waits for the first cycle, or it would plan without load.
         plans.attempts.awaits_cycle = runner.is_taking_over
@@ -201,7 +201,7 @@ class Process:
             self.holds.heard(change)
         if self.removal is not None:
             self.removal.heard(change)
-        self.handover.heard(change)
+        self.node_closer.heard(change)
         if self._plans is not None:
             self._plans.heard(change)
 
@@ -243,7 +243,7 @@ class Process:
     def _start_controllers(self, plans: PlanService) -> list[threading.Thread]:
         """Start the controllers that run beside the cycles. Return the threads that shutdown must wait for."""
         stop = self.setting.stop
-        threads = self._threads((*plans.tasks, ("handover", self.handover.run)), stop=stop)
+        threads = self._threads((*plans.tasks, ("handover", self.node_closer.run)), stop=stop)
         if self.holds is not None:
             threads.append(self._thread("holds", self.holds.run, stop=stop))
             # This thread only reads, so shutdown need not wait for it.
@@ -262,12 +262,12 @@ class Process:
             self._cycle.moves.give_back_all("the descheduler is shutting down")
         if self.removal is not None:
             self.removal.shut_down()
-            self.handover.shut_down(expects_successor=self.removal.expects_successor)
+            self.node_closer.shut_down(expects_successor=self.removal.expects_successor)
 
     # ------------------------------------------------------------------ for both
 
     def _build_runner(self, watch: ClusterWatch | None, plans: PlanService | None) -> CycleRunner:
-        runner = self._wiring.cycle_runner(watch, plans=plans, handover=self.handover, holds=self.holds)
+        runner = self._wiring.cycle_runner(watch, plans=plans, node_closer=self.node_closer, holds=self.holds)
         self._cycle = runner.cycle
         return runner
 

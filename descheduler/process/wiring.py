@@ -7,11 +7,10 @@ The loop gives them a `watch` of the cluster. A single run passes None, and the 
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from descheduler.consolidation.closed_nodes import ClosedNodeController, HandoverDependencies
+from descheduler.consolidation.closed_nodes import ClosedNodeController, ClosedNodeDependencies
 from descheduler.cycle.cycle import Cycle
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.drains.controller import DrainController, HoldDependencies
-from descheduler.ledger.store import EmptyLedgerStore, LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ControlsReader, ListedClusters, StopTracker, WatchedClusters
 from descheduler.plans.requests import PlanRequestQueue
@@ -19,6 +18,7 @@ from descheduler.process.config import DeschedulerConfig
 from descheduler.process.cycle_runner import CycleRunner
 from descheduler.process.leader_election import Elector
 from descheduler.process.signal_reader import SignalReaderCache
+from descheduler.records.store import EmptyRecordStore, RecordStore
 from descheduler.reporting.events import EventWriter, MutedEventWriter
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
@@ -46,7 +46,7 @@ class Wiring:
         self._health = health
         self._metrics = metrics
         self._elector = elector
-        self._ledger_store = LedgerStore(
+        self._record_store = RecordStore(
             setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock
         )
         self._installed = True
@@ -58,25 +58,25 @@ class Wiring:
         """From now on, build controllers that assume an empty ledger and write nothing."""
         setting = self._setting
         self._installed = False
-        self._ledger_store = EmptyLedgerStore(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
+        self._record_store = EmptyRecordStore(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
 
     def cycle_runner(
         self,
         watch: ClusterWatch | None,
         *,
         plans: PlanService | None,
-        handover: ClosedNodeController,
+        node_closer: ClosedNodeController,
         holds: DrainController | None,
     ) -> CycleRunner:
         """Build the cycle and its runner, and connect the cycle to the other controllers."""
         setting = self._setting
-        deps = self._cycle_dependencies(watch, plans=plans, handover=handover, holds=holds)
+        deps = self._cycle_dependencies(watch, plans=plans, node_closer=node_closer, holds=holds)
         cycle = Cycle(deps)
         if plans is not None:
             plans.planner.last_cycle = cycle.shared  # the planner reuses the signals that the cycle has read
         return CycleRunner(
             cycle=cycle,
-            ledger_store=self._ledger_store,
+            record_store=self._record_store,
             elector=self._elector,
             policy=lambda: setting.policy.current,
             metrics=self._metrics,
@@ -92,7 +92,7 @@ class Wiring:
         watch: ClusterWatch | None,
         *,
         plans: PlanService | None,
-        handover: ClosedNodeController,
+        node_closer: ClosedNodeController,
         holds: DrainController | None,
     ) -> CycleDependencies:
         setting = self._setting
@@ -114,7 +114,7 @@ class Wiring:
             warm_up=0.0 if watch is None else _WARM_UP + setting.policy.current.policy.debounce,
             # What it writes.
             interval=lambda loaded: None if watch is None else setting.interval or loaded.policy.signals.step,
-            ledger_store=self._ledger_store,
+            record_store=self._record_store,
             reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock, once=watch is None),
             events=self._event_writer(watch, muted=not self._installed),
             metrics=self._metrics,
@@ -124,12 +124,12 @@ class Wiring:
             ask=queue.ask,
             tell_plans=queue.tell,
             plans=plans.planner.memory.recovery.recent if plans else tuple,
-            tell_handover=handover.hear_cycle,
-            tell_misses=handover.hear_misses,
+            tell_node_closer=node_closer.hear_cycle,
+            tell_misses=node_closer.hear_misses,
             holds=holds.reflector.values if holds else dict,
         )
 
-    def plan_service(self, watch: ClusterWatch | None, handover: ClosedNodeController) -> PlanService:
+    def plan_service(self, watch: ClusterWatch | None, node_closer: ClosedNodeController) -> PlanService:
         """Build the planner, and connect it to the controller of closed nodes."""
         from descheduler.plans import cluster_view, service  # noqa: PLC0415  # a single run without plans needs neither
 
@@ -162,17 +162,17 @@ class Wiring:
             events=self._event_writer(watch, muted=not self._installed),
             rejection=lambda: setting.policy.trouble,
             installed=self._installed,
-            controllers={CONSOLIDATION: _LazyConsolidator(handover).serve},
+            controllers={CONSOLIDATION: _LazyConsolidator(node_closer).serve},
             stops=self._stops,
         )
         plans = service.PlanService(settings, self.gate)
-        handover.on_work = plans.continue_consolidation
+        node_closer.on_work = plans.continue_consolidation
         return plans
 
     def closed_node_controller(self, watch: ClusterWatch | None) -> ClosedNodeController:
         """Build the controller of the nodes that consolidation has closed for a node autoscaler to remove."""
         setting = self._setting
-        deps = HandoverDependencies(
+        deps = ClosedNodeDependencies(
             api=setting.api,
             namespace=setting.namespace,
             holder=setting.holder,
@@ -228,12 +228,12 @@ class Wiring:
 class _LazyConsolidator:
     """Loads the code of consolidation when its first plan is due. Few policies need it, and loading takes time."""
 
-    def __init__(self, handover: ClosedNodeController) -> None:
-        self._handover = handover
+    def __init__(self, node_closer: ClosedNodeController) -> None:
+        self._node_closer = node_closer
         self._consolidator: Consolidator | None = None
 
     def serve(self, solver: RequestSolver) -> PlanningResult:
         from descheduler.consolidation.controller import Consolidator  # noqa: PLC0415  # few policies need it
 
-        self._consolidator = self._consolidator or Consolidator(self._handover)
+        self._consolidator = self._consolidator or Consolidator(self._node_closer)
         return self._consolidator.serve(solver)

@@ -14,7 +14,7 @@ from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import event_reasons, events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_effect
-from policies.eviction.rails.limits import LIMITS
+from policies.eviction.checks.limits import LIMITS
 from policies.explain.situation import NodeOverload, OpenMiss
 from policies.rules.analysis import SignalAnalysis
 from policies.surge.state_machine import surge_of
@@ -87,7 +87,7 @@ class EvictionDecision:
     workload: WorkloadRef | None = None
     destination: str | None = None
     reason: str = ""
-    rail: str = ""
+    check: str = ""
     message: str = ""
     answer: str = ""
     answer_kind: AnswerKind | None = None
@@ -108,7 +108,7 @@ class EvictionDecision:
             "workload": None if self.workload is None else str(self.workload),
             "destination": self.destination,
             "reason": self.reason,
-            "rail": self.rail or None,
+            "rail": self.check or None,
             "message": self.message or None,
             "answer": self.answer or None,
         }
@@ -147,8 +147,8 @@ class CycleResult:
                 yield record.rule, resource, total - known.get(resource, 0.0)
 
     def refusals(self) -> Counter[str]:
-        """Count the refusals by rail."""
-        return Counter(decision.rail for decision in self.decisions if decision.kind is DecisionKind.REFUSED)
+        """Count the refusals by safety check."""
+        return Counter(decision.check for decision in self.decisions if decision.kind is DecisionKind.REFUSED)
 
     def counted(self, *kinds: DecisionKind) -> int:
         """Count the decisions that have one of the given `DecisionKind` values."""
@@ -161,7 +161,7 @@ class CycleResult:
 
     @property
     def evictable(self) -> int:
-        """The number of candidates that passed every rail."""
+        """The number of candidates that passed every safety check."""
         return self.counted(DecisionKind.EVICTED, DecisionKind.OBSERVED, DecisionKind.SURGING, DecisionKind.UNKNOWN)
 
     def summary(self) -> str:
@@ -173,9 +173,9 @@ class CycleResult:
             # A cycle that was blocked, or that lacked data, cannot tell whether a move is needed.
             words = "no pod chosen" if main or self.troubles else "nothing to move"
         if main and self.evictable < len(self.decisions):
-            rail, times = main[0]
-            example = next(line for line in self.decisions if line.kind is DecisionKind.REFUSED and line.rail == rail)
-            words += f"; blocked mainly by {rail} ({times}): {example.message}"
+            check, times = main[0]
+            example = next(line for line in self.decisions if line.kind is DecisionKind.REFUSED and line.check == check)
+            words += f"; blocked mainly by {check} ({times}): {example.message}"
         return words
 
 
@@ -206,11 +206,11 @@ def _refused(proposal: Proposal, refusal: Refusal, candidate: Candidate | None =
         pod=None if candidate is None else candidate.pod,
         workload=proposal.workload if candidate is None else candidate.workload,
         reason="" if candidate is None else candidate.reason,
-        rail=refusal.rail,
+        check=refusal.check,
         message=refusal.message,
         evidence={} if candidate is None else candidate.evidence,
         sufferers=() if candidate is None else tuple(candidate.sufferers),
-        holds_node=refusal.rail == LIMITS and refusal.scope in {Scope.NODE, Scope.CLUSTER},
+        holds_node=refusal.check == LIMITS and refusal.scope in {Scope.NODE, Scope.CLUSTER},
         until=refusal.until,
     )
 
@@ -232,7 +232,7 @@ def _attempted(proposal: Proposal, attempt: EvictionAttempt) -> EvictionDecision
         workload=candidate.workload,
         destination=victim.destination,
         reason=candidate.reason,
-        rail="" if refusal is None else refusal.rail,
+        check="" if refusal is None else refusal.check,
         message="" if refusal is None else refusal.message,
         answer="" if answer is None else str(answer),
         answer_kind=None if answer is None else answer.kind,
@@ -289,12 +289,16 @@ def objective_notices(seen: SignalAnalysis | None) -> Iterator[Notice]:
     """Yield a warning for each workload whose objective in one line has no effect."""
     if seen is None:
         return
-    for name, goal in seen.goals.items():
-        if goal.pods and (problem := goal.problem or seen.unmeasured.get(name)):
-            reason = event_reasons.OBJECTIVE_IGNORED if goal.problem else event_reasons.OBJECTIVE_NOT_MEASURED
-            message = problem if goal.goal is None else f"the objective '{goal.goal}' has no effect: {problem}"
-            pod = next(iter(goal.pods.values()))
-            key = f"{goal.goal}/{goal.problem}"
+    for name, objective in seen.workload_objectives.items():
+        if objective.pods and (problem := objective.problem or seen.unmeasured.get(name)):
+            reason = event_reasons.OBJECTIVE_IGNORED if objective.problem else event_reasons.OBJECTIVE_NOT_MEASURED
+            message = (
+                problem
+                if objective.latency is None
+                else f"the objective '{objective.latency}' has no effect: {problem}"
+            )
+            pod = next(iter(objective.pods.values()))
+            key = f"{objective.latency}/{objective.problem}"
             told = _to_workload(seen.bound_pods.workload(pod), seen.cluster.workloads, reason, message, key)
             yield replace(next(told, events.about_pod(pod, reason=reason, message=message, key=key)), type="Warning")
 
@@ -305,16 +309,16 @@ def _refusal_events(line: EvictionDecision, policy_hash: str, cluster: Cluster) 
     if line.holds_node:
         line = replace(line, pod=None, workload=None, reason="")
     if line.pod is not None:
-        message = f"not evicted ({line.rail}): {line.message}. {_why(line, policy_hash)}"
-        yield events.about_pod(line.pod, reason=reason, message=message, key=line.rail)
+        message = f"not evicted ({line.check}): {line.message}. {_why(line, policy_hash)}"
+        yield events.about_pod(line.pod, reason=reason, message=message, key=line.check)
         return
-    message = f"no pod evicted ({line.rail}): {line.message}. {_why(line, policy_hash)}"
+    message = f"no pod evicted ({line.check}): {line.message}. {_why(line, policy_hash)}"
     if line.workload is not None:
         # One event per missed objective: `trouble` names both the objective and the workload.
-        yield from _to_workload(line.workload, cluster.workloads, reason, message, f"{line.rail}/{line.trouble}")
+        yield from _to_workload(line.workload, cluster.workloads, reason, message, f"{line.check}/{line.trouble}")
     elif line.node is not None:
         uid = cluster.nodes[line.node].uid if line.node in cluster.nodes else ""
-        yield events.about_node(line.node, uid, reason=reason, message=message, key=f"{line.rail}/{line.rule}")
+        yield events.about_node(line.node, uid, reason=reason, message=message, key=f"{line.check}/{line.rule}")
 
 
 def _eviction_events(
@@ -409,9 +413,9 @@ class DecisionLogger:
 
     def log(self, result: CycleResult) -> None:
         """Log a cycle."""
-        said = {(_subject_key(line), line.rail) for line in result.decisions if line.kind is DecisionKind.REFUSED}
+        said = {(_subject_key(line), line.check) for line in result.decisions if line.kind is DecisionKind.REFUSED}
         for line in result.decisions:
-            known = (_subject_key(line), line.rail) in self._said
+            known = (_subject_key(line), line.check) in self._said
             _LOG.log(_level(line, known=known), "%s", _log_message(line), extra=_log_fields(line))
         for record in result.moves:
             _LOG.info("%s", describe_surge(record))
@@ -465,7 +469,7 @@ def _subject_key(line: EvictionDecision) -> str:
 def _log_message(line: EvictionDecision) -> str:
     who = str(line.pod or line.trouble)
     if line.kind is DecisionKind.REFUSED:
-        return f"{who} refused by {line.rail}: {line.message} [{line.rule}]"
+        return f"{who} refused by {line.check}: {line.message} [{line.rule}]"
     return f"{who} {line.kind} {_route(line)}: {line.reason} [{line.rule}] ({line.answer})"
 
 
@@ -473,7 +477,7 @@ def _log_fields(line: EvictionDecision) -> dict[str, object]:
     return {
         "decision": line.kind.value,
         "rule": line.rule,
-        "rail": line.rail,
+        "rail": line.check,
         "pod": None if line.pod is None else str(line.pod),
         "node": line.node,
         "destination": line.destination,

@@ -16,7 +16,7 @@ from typing import Any, Final
 
 import numpy as np
 
-from descheduler.ledger.expiry import NO_TIME_BELIEVED
+from descheduler.records.expiry import NO_TIME_BELIEVED
 from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision
 from descheduler.reporting.totals import Count, with_totals
 from policies.buoyancy.saturation import Saturation, above, amount
@@ -40,8 +40,8 @@ from sources.kube.report.avoided_nodes import AVOIDED_NODES
 from sources.kube.report.clock_leap import ClockReadings, decode_clock_readings
 from sources.kube.report.consolidation import encode_closed, encode_consolidation
 from sources.kube.report.misplaced_since import MISPLACED_SINCE, decode_sightings
+from sources.kube.report.objective_limits import TOLERANCES, decode_last_use, decode_tolerances
 from sources.kube.report.prometheus_usage import RUN_USAGE, decode_run_usage, encode_run_usage
-from sources.kube.report.slo_limits import TOLERANCES, decode_last_use, decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_daily_totals
 from sources.kube.report.waiting import encode_misses, encode_overloads
 from sources.prometheus.usage import METER
@@ -361,12 +361,12 @@ def _line(line: EvictionDecision) -> dict[str, Any]:
 
 
 def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, int]:
-    """Return the totals after one more run, under keys such as `evictions/<rule>/<decision>` and `refusals/<rail>`."""
+    """Return the totals after one more run, under keys such as `evictions/<rule>/<decision>` and `refusals/<check>`."""
     new: Counter[str] = Counter(_counts(totals))
     new["cycles"] += 1
     for line in result.decisions:
         if line.kind is DecisionKind.REFUSED:
-            new[f"refusals/{line.rail}"] += 1
+            new[f"refusals/{line.check}"] += 1
         else:
             new[f"evictions/{line.rule}/{line.kind}"] += 1
     for record in result.moves:

@@ -38,12 +38,12 @@ def filter_packed(
     special = special_nodes(pod, view)
     if special is None or not table.usable or view.scope.exemption(pod) is not None:
         return None
-    listed, congested = table.classify(names, special)
-    passed = ~(listed | congested)
+    listed, overloaded = table.classify(names, special)
+    passed = ~(listed | overloaded)
     listed[plain := passed.argmax()] = True
     positions = np.flatnonzero(listed)
     most = most_refusals(len(names), share=view.buoyancy.max_refused_nodes)
-    if not passed[plain] or np.count_nonzero(congested) + len(positions) > most:
+    if not passed[plain] or np.count_nonzero(overloaded) + len(positions) > most:
         return None
     if (ranking := view.ratings.ranking) is not None and view.ratings.below:
         known = table.ranked(names, ranking)
@@ -52,12 +52,12 @@ def filter_packed(
         view = replace(view, siblings_of=no_siblings)  # the spread is safe, but the few nodes below cannot show that
     position = dict(zip(names.at(positions), positions.tolist(), strict=True))
     part = decide_filter(pod, [*position], view, asked=len(names))
-    if not part.passed:  # the plain node has become congested meanwhile
+    if not part.passed:  # the plain node has become overloaded meanwhile
         return None
     passed[plain] = False
     passed[[position[name] for name in part.passed]] = True
-    congested[[position[name] for name in part.refused.get(Reason.BUOYANCY, ())]] = True
-    refused = {**part.refused, Reason.BUOYANCY: names.where(congested)} if congested.any() else part.refused
+    overloaded[[position[name] for name in part.refused.get(Reason.BUOYANCY, ())]] = True
+    refused = {**part.refused, Reason.BUOYANCY: names.where(overloaded)} if overloaded.any() else part.refused
     return replace(part, passed=names.where(passed), refused=refused), part
 
 
@@ -70,11 +70,11 @@ def score_fullest(
     known = table.ranked(names, ranking)
     if ranking is None or known is None or claimed is None or view.packing is None or pod.nominated_node:
         return None
-    rows, congested = known
+    rows, overloaded = known
     if (node := choose_fullest_row(pod, rows, view.packing, view.ratings, avoid=claimed)) is None:
         by_load = score_packed(names, table, view.ratings, pod, siblings_of=view.siblings_of)
         return None if by_load is None else (by_load, None)
-    scores = (~congested).view(np.int8)
+    scores = (~overloaded).view(np.int8)
     scores[rows == ranking.row[node]] = CHOSEN_SCORE
     return scores, node
 
@@ -94,7 +94,7 @@ def score_packed(
         known = table.ranked(names, ranking)
         if known is None:  # a poll has just replaced the ranking
             return None
-        rows, _congested = known
+        rows, _overloaded = known
         return ranked_scores(pod, rows, ranking, ratings=ratings, siblings_of=siblings_of)
     scores = table.scores_of(names)
     if len(unrated := np.flatnonzero(scores == UNRATED)):

@@ -143,7 +143,7 @@ class NodeTable:
         self._row = {self.nodes[at]: row for row, at in enumerate(order.tolist())}
         # One extra row represents all unknown nodes.
         self._scores: Scores = np.full(len(self._row) + 1, UNRATED, np.int8)
-        self._congested: Flags = np.zeros(len(self._row) + 1, np.bool_)
+        self._overloaded: Flags = np.zeros(len(self._row) + 1, np.bool_)
         self._ranking: tuple[RiskRanking, Indexes] | None = None  # with its row for each of this table's
 
     @property
@@ -154,15 +154,15 @@ class NodeTable:
     def rate_all(self, ratings: Ratings) -> None:
         """Replace the ratings of all nodes."""
         self._scores = np.array([*map(ratings.scores.get, self._row, repeat(UNRATED)), UNRATED], np.int8)
-        self._congested = np.array([*map(ratings.below.__contains__, self._row), False])
+        self._overloaded = np.array([*map(ratings.below.__contains__, self._row), False])
         ranking = ratings.ranking
         self._ranking = None if ranking is None else (ranking, ranking.rows_of([*self._row, ""]))
 
-    def rate(self, node: str, *, score: int | None, congested: bool) -> None:
+    def rate(self, node: str, *, score: int | None, overloaded: bool) -> None:
         """Change the rating of one node."""
         if (row := self._row.get(node)) is not None:
             self._scores[row] = UNRATED if score is None else score
-            self._congested[row] = congested
+            self._overloaded[row] = overloaded
 
     def scores_of(self, names: IndexedNames, pod: Pod | None = None) -> Scores:
         """Return the score of each name, or `UNRATED`. If nodes are ranked, they are for `pod` without siblings."""
@@ -172,24 +172,24 @@ class NodeTable:
         return ranking.scores(pod, rows.take(self._rows(names)))
 
     def ranked(self, names: IndexedNames, ranking: RiskRanking | None) -> tuple[Indexes, Flags] | None:
-        """Return each name's row in a ranking and whether it is congested; None if the table has another ranking."""
+        """Return each name's row in a ranking and whether it is overloaded; None if the table has another ranking."""
         if not self.usable or (known := self._ranking) is None or known[0] is not ranking:
             return None
         rows = self._rows(names)
-        return known[1].take(rows), self._congested.take(rows)
+        return known[1].take(rows), self._overloaded.take(rows)
 
     def classify(self, names: IndexedNames, special: Iterable[str]) -> tuple[Flags, Flags]:
         """Return two boolean masks over the names.
 
         The first marks the nodes that need an individual check, because they are in `special` or unknown. The second
-        marks which of the remaining nodes are congested.
+        marks which of the remaining nodes are overloaded.
         """
         rows = self._rows(names)
         unknown = len(self._row)
         marked = np.zeros(unknown + 1, np.bool_)
         marked[[unknown, *map(self._row.get, special, repeat(unknown))]] = True
         listed = marked.take(rows)
-        return listed, self._congested.take(rows) & ~listed
+        return listed, self._overloaded.take(rows) & ~listed
 
     def _rows(self, names: IndexedNames) -> Indexes:
         """Return the table row of each name.

@@ -49,7 +49,7 @@ class _NodeRow(NamedTuple):
     contested: str | None = None
     slack: float | None = None
     buoyancy: float | None = None
-    congested: bool = False
+    overloaded: bool = False
     scores: Sequence[float | str | None] = ()  # by resource: its score, or why it has none
     assumed: Sequence[float | None] = ()
     left_out: str | None = None
@@ -81,7 +81,7 @@ class FrameReader:
         full_at = policy.signals.full_shares()
         known = [*memory.cache.nodes.values()]
         nodes = [self._node(node, resources) for node in self._each(known)]
-        records = sorted(memory.ledger.all(), key=attrgetter("at"))
+        records = sorted(memory.records.all(), key=attrgetter("at"))
         states = Counter(record.state for record in self._each(records) if not _is_listed_since(record, policy))
         plans = sorted(memory.plans.active_plan.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
         objectives = self._objectives(records, now)
@@ -128,7 +128,7 @@ class FrameReader:
             },
             "decisions": [*map(timeline.describe_record, self._each(records[-MAX_RECORDS:])), *self._refusals.entries],
             "benefits": timeline.describe_benefits(self._each(records)),
-            "rails": timeline.describe_rails(report),
+            "rails": timeline.describe_checks(report),
             "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now, pods=len(memory.cache)))],
             "plans": [*map(timeline.describe_plan, self._each(plans))],
             "drains": self._holds and self._holds.describe(now=now),
@@ -177,7 +177,7 @@ class FrameReader:
             contested=standing.contested,
             slack=_rounded(standing.slack),
             buoyancy=_rounded(standing.filter_buoyancy),
-            congested=node.name in score_cache.ratings.below,
+            overloaded=node.name in score_cache.ratings.below,
             scores=[_rounded(scores[name]) if name in scores else standing.absent.get(name) for name in resources],
             assumed=[_rounded(standing.assumed.get(name, 0)) for name in resources] if standing.assumed else (),
             pressure=[_rounded(standing.pressure.get(name, 0)) for name in resources] if standing.pressure else (),

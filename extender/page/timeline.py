@@ -6,8 +6,8 @@ from typing import Any, Final
 
 from extender.caches import ReportStatus
 from policies.eviction.benefit import describe_effect, is_for_load, verdict_of
-from policies.eviction.rails.limits import frees_at, limit_usage
-from policies.eviction.rails.order import Trait, rails_with
+from policies.eviction.checks.limits import frees_at, limit_usage
+from policies.eviction.checks.order import Trait, checks_with
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.model.slos import Slo
@@ -19,8 +19,8 @@ type Json = dict[str, Any]
 
 MAX_REFUSALS: Final = 200
 _MAX_REFUSED_PODS: Final = 20  # listed in one entry
-# These rails refuse after every eviction, until the pod is gone and its effect is measured.
-_AFTER_EVICTION: Final = rails_with(Trait.AFTER_EVICTION) | {"fresh-samples"}
+# These safety checks refuse after every eviction, until the pod is gone and its effect is measured.
+_AFTER_EVICTION: Final = checks_with(Trait.AFTER_EVICTION) | {"fresh-samples"}
 _KINDS: Final = {RecordState.ACCEPTED: "evicted", RecordState.OBSERVED: "observed", RecordState.REFUSED: "refused"}
 _VERDICTS: Final = {Verdict.HELPED: "helped", Verdict.IN_VAIN: "in vain", Verdict.UNKNOWN: "not known"}
 _IN_SECONDS: Final = re.compile(r"_seconds(_bucket|_sum)?\b|^latency$")  # the latter is the simulator's
@@ -30,7 +30,7 @@ _BUCKET: Final = re.compile(r"\ble\s*=")  # a share of the requests, not a time
 class RefusalLog:
     """Recent refusals, collected from successive DeschedulerReports, since a report holds only the last cycle.
 
-    If a rail refuses evictions on the same node (or for the same workload) in consecutive cycles, these refusals form
+    If a check refuses evictions on the same node (or for the same workload) in consecutive cycles, these refusals form
     one entry, which keeps the messages of the first cycle. `entries` is replaced as a whole, so readers need no lock.
     """
 
@@ -73,14 +73,14 @@ def _refusal(key: tuple[str, ...], lines: Sequence[Json], at: float) -> Json:
     }
 
 
-def describe_rails(report: ReportStatus) -> list[Json]:
-    """Return each rail's refusals in total and in the last cycle, most frequent first."""
+def describe_checks(report: ReportStatus) -> list[Json]:
+    """Return each safety check's refusals in total and in the last cycle, most frequent first."""
     last = report.last_run.get("refusals") or {}
     messages = {line.get("rail"): line.get("message") for line in reversed(_refused(report))}
     totals = {key.partition("/")[2]: count for key, count in report.totals.items() if key.startswith("refusals/")}
     return [
-        {"rail": rail, "total": total, "last": last.get(rail, 0), "message": messages.get(rail)}
-        for rail, total in sorted(totals.items(), key=lambda item: (-item[1], item[0]))
+        {"rail": check, "total": total, "last": last.get(check, 0), "message": messages.get(check)}
+        for check, total in sorted(totals.items(), key=lambda item: (-item[1], item[0]))
     ]
 
 
@@ -173,7 +173,7 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     """Yield the remaining evictions under each rolling limit.
 
     Each entry is for the workload, namespace or node that has used most of the limit. Evictions that were recorded but
-    not carried out count only against limits that are not enforced, as in the `limits` rail. `pods` is the cluster's
+    not carried out count only against limits that are not enforced, as in the `limits` check. `pods` is the cluster's
     size. A limit that cannot be sized counts as its `max`, and its entry has `orShare`.
     """
     sections = [("eviction", policy.eviction.limits, policy.moves_pods)]

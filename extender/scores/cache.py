@@ -27,9 +27,9 @@ from policies.buoyancy.node_scores import (
     Standings,
     score_nodes,
 )
+from policies.buoyancy.objective_cost import placement_tolerances
 from policies.buoyancy.ranking import Ratings, RiskRanking, rate_all, rate_node
 from policies.buoyancy.saturation import Measured, compute_saturation
-from policies.buoyancy.slo_cost import placement_tolerances
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import QUERY_FIELDS, Signals
 from policies.placement.preempt import PreemptionOption, VictimRelief
@@ -166,7 +166,7 @@ class NodeScoreCache:
         # Do not overwrite: a pod event may have stored a newer value meanwhile.
         return computed.by_name.setdefault(node, computed.standings[node])
 
-    def congests(self, pod: Pod, node: str, *, records: Iterable[EvictionRecord] = ()) -> bool:
+    def would_overload(self, pod: Pod, node: str, *, records: Iterable[EvictionRecord] = ()) -> bool:
         """Return whether a pod's load would leave a measured node without its headroom, or over a service's limit.
 
         That is its expected load, or that of a predecessor among its workload's `records` if this was busier.
@@ -327,7 +327,7 @@ class NodeScoreCache:
         _enter(self.ratings.scores, node, rating.score)
         if self.ratings.ranking is None:
             _enter(self.lines, node, None if rating.score is None else score_line(node, rating.score))
-        self.table.rate(node, score=rating.score, congested=rating.below is not None)
+        self.table.rate(node, score=rating.score, overloaded=rating.below is not None)
         _enter(self.ratings.capped, node, rating.capped)
         if was_below and rating.below is None:
             self._freed.set()

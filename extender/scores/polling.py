@@ -67,7 +67,7 @@ class Slacks(Protocol):
 class Sources:
     """The open signal sources of a policy.
 
-    `slacks` is None if no SLO is polled. `close` releases the sources.
+    `slacks` is None if no objective is polled. `close` releases the sources.
     """
 
     signals: NodeSignals
@@ -158,7 +158,7 @@ class Poller:
         return max(_SHORTEST, min(EAGER, self._due - self._clock.monotonic()))
 
     def _bring_forward(self) -> None:
-        if any(waiting.congested for waiting in self._memory.waiting_pods.sleepers().values()):
+        if any(waiting.overloaded for waiting in self._memory.waiting_pods.sleepers().values()):
             self._due = min(self._due, self._soonest)
 
 
@@ -293,14 +293,14 @@ class SignalSourceConfig:
 
     @property
     def wants_slack(self) -> bool:
-        """Whether scores or the page use the slack of SLOs."""
+        """Whether scores or the page use the slack of objectives."""
         return bool(self.policy.slos) and (self.policy.buoyancy.include_slack != "off" or self.by_workload)
 
 
 def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources]:
     """Return a function that opens a policy's signal sources.
 
-    `api` is used for metrics-server and the kubelets. SLOs always come from Prometheus.
+    `api` is used for metrics-server and the kubelets. objectives always come from Prometheus.
     """
     past = UsagePast()
 
@@ -314,7 +314,7 @@ def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources
 
 
 def _from_prometheus(opening: SignalSourceConfig) -> Sources:
-    """Open the Prometheus sources: one child process reads nodes and workloads, and another aggregates SLOs.
+    """Open the Prometheus sources: one child process reads nodes and workloads, and another aggregates objectives.
 
     If the policy measures no resource, as when it only makes plans, no reader process is started.
     """

@@ -59,7 +59,7 @@ class PinTracker:
             self.index = self._shares = None
             return
         if self.index is None or self.index.policy is not compiled.policy:
-            from policies.placement.pinned_nodes import PinnedNodes  # noqa: PLC0415  # it imports every rail
+            from policies.placement.pinned_nodes import PinnedNodes  # noqa: PLC0415  # it imports every safety check
             from policies.placement.requested_shares import RequestedShares  # noqa: PLC0415
 
             nodes = cache.nodes.copy().values()

@@ -30,14 +30,14 @@ class WaitingPod:
 
     `since` is the time of the first refusal, and `until` is the end of the hold. `asleep` says whether the pod is still
     being refused. `wakes` is when to retry the pod: when the hold ends, or earlier if steering stops keeping it off a
-    node. `congested` is False if the nodes were refused not for their load, but to make the pod preempt.
+    node. `overloaded` is False if the nodes were refused not for their load, but to make the pod preempt.
     """
 
     since: float
     until: float
     asleep: bool = False
     wakes: float = 0.0
-    congested: bool = True
+    overloaded: bool = True
 
 
 class WaitingPods:
@@ -51,12 +51,14 @@ class WaitingPods:
         """Return a pod's record, or None if it has none."""
         return self._pods.get(uid)
 
-    def refuse(self, uid: str, *, now: float, until: float, asleep: bool, wakes: float, congested: bool = True) -> None:
+    def refuse(
+        self, uid: str, *, now: float, until: float, asleep: bool, wakes: float, overloaded: bool = True
+    ) -> None:
         """Record that a pod was refused every node. Later refusals update its record but keep the start time."""
         with self._lock:
             known = self._pods.get(uid)
             since = known.since if known is not None else now
-            self._pods[uid] = WaitingPod(since=since, until=until, asleep=asleep, wakes=wakes, congested=congested)
+            self._pods[uid] = WaitingPod(since=since, until=until, asleep=asleep, wakes=wakes, overloaded=overloaded)
 
     def awaken(self, uid: str) -> None:
         """Record that at least one node passed the filter for a pod, so it no longer waits."""

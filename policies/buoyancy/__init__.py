@@ -16,16 +16,16 @@ The formulas are Bayplan's, and docs/design/load.md defines them. A missing read
 * `headroom.py` tells whether a node keeps its headroom with one more pod.
 * `expected_use.py` makes scenarios from each workload's last day.
 * With those, `ranking.py` finds the nodes at risk for a new pod, and `risk_scores.py` scores them.
-* `slo_cost.py` says what a new pod would cost on each node in missed objectives.
+* `objective_cost.py` says what a new pod would cost on each node in missed objectives.
 
 Several words describe a busy node. The loads and times in brackets are the defaults.
 
-* Congested: its headroom is below `filterBelow` (a load above 90%) right now. The filter may refuse it.
+* Overloaded: its headroom is below `filterBelow` (a load above 90%) right now. The filter may refuse it.
 * Hot: its headroom is below `descheduleBelow` (a load above 100%) in the newest evaluation, however briefly.
 * Troubled: one resource has stayed below `descheduleBelow` for `descheduleAfter` (3 minutes). This lasts until its
   headroom is above `clearAbove` (a load below 95%). No pod is moved to such a node.
 * Oversubscribed: hot now, and troubled in its busiest resource. Pods may be moved off it.
-* Overloaded: in the docs and in messages, usually congested. In the function `overloaded_nodes`, oversubscribed or
+* Overloaded: in the docs and in messages, usually overloaded. In the function `overloaded_nodes`, saturated or
   short of memory.
 * Contended: busy, with no threshold. Only `ranking.py` gives it one: the headroom that no forecast covers is below
   `filterBelow` + 0.1 (a load above 80%) right now, or the node's pods have no slack left.

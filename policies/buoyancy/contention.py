@@ -223,7 +223,7 @@ class NodeContention:
     remembers: bool
 
     @property
-    def troubled(self) -> frozenset[str]:
+    def recovering(self) -> frozenset[str]:
         """The nodes with a sustained breach on any resource, which cannot be destinations."""
         return frozenset(self.saturation.nodes[at] for at in np.flatnonzero(self.trouble.any(axis=0)))
 
@@ -269,10 +269,10 @@ class NodeContention:
     @property
     def heating(self) -> frozenset[str]:
         """The nodes that are overloaded, but not yet for long enough that a rule relieves them."""
-        return frozenset(self.hot) - self.troubled if self.remembers else frozenset()
+        return frozenset(self.hot) - self.recovering if self.remembers else frozenset()
 
     @property
-    def oversubscribed(self) -> tuple[str, ...]:
+    def saturated(self) -> tuple[str, ...]:
         """The nodes that are below the threshold now and have a sustained breach on their contested resource."""
         if not len(self.saturation.resources):
             return ()

@@ -61,7 +61,7 @@ class PastEvictions:
     terminating: Mapping[str, EvictionRecord] = field(default_factory=dict)
 
 
-def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: Policy | None = None) -> PastEvictions:
+def read_records(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: Policy | None = None) -> PastEvictions:
     """Return the evictions that removed, or may have removed, load from a node.
 
     A pod that was not seen to go is taken to have used its whole grace period: too early an exit could cause a needless
@@ -71,14 +71,14 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: 
     never causes two evictions. Given the `policy`, a surge that is not for load counts only once its pod goes:
     it may take many minutes, in which its node's trouble would not be seen.
     """
-    ledger = as_records(records)
-    latest = ledger.derive(_latest_evictions)
+    record_list = as_records(records)
+    latest = record_list.derive(_latest_evictions)
     last_by_node = dict(latest.last_by_node)
     departures: list[Departure] = []
     departed: dict[tuple[str, str], float] = {}
     terminating: dict[str, EvictionRecord] = {}
     since = -math.inf if policy is None else long_ago(cluster, policy)
-    for record in _felt_since(since, ledger, cluster):
+    for record in _felt_since(since, record_list, cluster):
         if record.surging and policy is not None and _relieves_nothing_yet(record, cluster, policy):
             continue
         left_at = _left_at(record, cluster)
@@ -95,9 +95,9 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: 
     )
 
 
-def _latest_evictions(ledger: Records) -> PastEvictions:
+def _latest_evictions(record_list: Records) -> PastEvictions:
     """Return what the ledger shows without the cluster. Whether a surge has relieved its node depends on that."""
-    moves = ledger.where(_counts)
+    moves = record_list.where(_counts)
     # The newest record comes last, and so is kept.
     return PastEvictions(
         last_by_node={record.node: record.at for record in moves if not record.surging},
@@ -106,13 +106,13 @@ def _latest_evictions(ledger: Records) -> PastEvictions:
     )
 
 
-def _felt_since(since: float, ledger: Records, cluster: Cluster) -> list[EvictionRecord]:
+def _felt_since(since: float, record_list: Records, cluster: Cluster) -> list[EvictionRecord]:
     """Return the evictions whose pods may have been on their nodes after a time, oldest first."""
-    old = ledger.until(since, among=_counts)
+    old = record_list.until(since, among=_counts)
     # A pod can outlast any grace period, for example while its node is unreachable.
     lasting = [record for record in old if record.pod_uid in cluster.pods]
-    lasting += ledger.after(since - DEFAULT_GRACE, among=_counts)
-    lasting += ledger.where(_may_leave_late)
+    lasting += record_list.after(since - DEFAULT_GRACE, among=_counts)
+    lasting += record_list.where(_may_leave_late)
     felt = {id(record): record for record in lasting}
     return sorted(felt.values(), key=attrgetter("at", "name"))
 

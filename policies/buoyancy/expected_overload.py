@@ -1,7 +1,7 @@
 """Expected overload of nodes for one additive resource, and how moves and new pods change it.
 
 Use is given as rows of scenarios (see `expected_use`) in the resource's own unit, such as cores. Overload, gains and
-prices are shares of a node. These functions know nothing of rails or feasibility: callers pass what is allowed.
+prices are shares of a node. These functions know nothing of safety checks or feasibility: callers pass what is allowed.
 """
 
 import math
@@ -59,7 +59,7 @@ def risk_model(buoyancy: Buoyancy) -> RiskModel:
 def present_load(scores: Floats, pressure: Floats, buoyancy: Buoyancy) -> Floats:
     """Return the load that stands for nodes' resource scores, of which `pressure` is a part.
 
-    Pressure does not move with a pod, so it is left out. But a node that is oversubscribed because of it counts as
+    Pressure does not move with a pod, so it is left out. But a node that is saturated because of it counts as
     being at the limit, or bursts that averages hide would never be worth a move.
     """
     limit = 1.0 - buoyancy.filter_below

@@ -1,12 +1,12 @@
 """A node's buoyancy, and the score that prioritize gives for it.
 
     headroom = 1 - the saturation of the node's busiest resource
-    slack    = the lowest average SLO slack among the node's pods
+    slack    = the lowest average objective slack among the node's pods
     buoyancy = headroom, or min(headroom, slack) if slack is included
 
 For example, a node with CPU at 0.7 and memory at 0.4 has a headroom of 0.3. If one of its pods has a slack of only 0.1,
 including it gives a buoyancy of 0.1. An unknown value is left out of the minimum, and never counts as zero.
-`Policy.included_slack` says where slack is included. Under the shipped preset that is nowhere: see `slo_cost.py`.
+`Policy.included_slack` says where slack is included. Under the shipped preset that is nowhere: see `objective_cost.py`.
 
 A node has two buoyancies. The one for scoring uses every reading. The one for the filter can refuse a node, so it uses
 only verified readings, which are those whose age is known, and leaves out their doubt (see `saturation.py`). Slack can
@@ -43,7 +43,8 @@ EXTENDER_POINTS: Final = 40
 def score_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
     """Return the buoyancy that nodes are scored by.
 
-    This is the lower of headroom and SLO slack, ignoring unknown values. If `include` is `off`, it is the headroom.
+    This is the lower of headroom and objective slack, ignoring unknown values. If `include` is `off`, it is the
+    headroom.
     """
     return headroom if include == "off" else np.fmin(headroom, slack)
 
@@ -51,7 +52,7 @@ def score_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Fl
 def filter_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
     """Return the buoyancy that the filter uses.
 
-    This is the headroom, capped by the SLO slack if `include` is `filter`.
+    This is the headroom, capped by the objective slack if `include` is `filter`.
     """
     return np.fmin(headroom, slack) if include == "filter" else headroom
 
@@ -98,7 +99,7 @@ def median_of_counts(counts: list[int]) -> int:
     return 0
 
 
-class SloCompliance(NamedTuple):
+class ObjectiveCompliance(NamedTuple):
     """An objective's lowest average slack among its measured pods, and the share of pods that meet it."""
 
     slack: float
@@ -106,11 +107,11 @@ class SloCompliance(NamedTuple):
 
 
 class WorkloadSlack(TypedDict):
-    """A summary of how well one workload meets one SLO.
+    """A summary of how well one workload meets one objective.
 
     `slack` is the lowest average slack, or None if unknown, and `pods` gives the slack of the worst pods by name.
-    `subjects` is the number of pods, or 1 if the SLO measures the whole workload. Of these, `measured` have an average
-    slack and `below` are under `evictBelow`.
+    `subjects` is the number of pods, or 1 if the objective measures the whole workload. Of these, `measured` have an
+    average slack and `below` are under `evictBelow`.
     """
 
     name: str
@@ -131,7 +132,7 @@ class NodeSlacks:
 
     any: Mapping[str, float] = field(default_factory=dict)
     verified: Mapping[str, float] = field(default_factory=dict)
-    objectives: Mapping[str, SloCompliance] = field(default_factory=dict, compare=False)
+    objectives: Mapping[str, ObjectiveCompliance] = field(default_factory=dict, compare=False)
     workloads: Sequence[WorkloadSlack] = field(default=(), compare=False)
 
 

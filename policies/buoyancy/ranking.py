@@ -28,6 +28,7 @@ from policies.buoyancy.expected_overload import (
 from policies.buoyancy.expected_use import HISTORY_POINTS, expected_use
 from policies.buoyancy.node_layout import NodeLayout
 from policies.buoyancy.node_scores import Standings, filter_buoyancy, node_score, node_scores, score_buoyancy
+from policies.buoyancy.objective_cost import ServiceCosts
 from policies.buoyancy.risk_scores import (
     NEAR_LIMIT,
     UNSAFE_TIME,
@@ -40,7 +41,6 @@ from policies.buoyancy.risk_scores import (
     time_above,
 )
 from policies.buoyancy.saturation import Flags, below
-from policies.buoyancy.slo_cost import ServiceCosts
 from policies.model.buoyancy import Buoyancy
 from policies.scope import service_of, workload_of
 from policies.values.pods import Pod
@@ -129,7 +129,7 @@ class RiskRanking:
         self._weights = np.zeros((count + 1, len(ranked) * _SCENARIOS + 1), np.float32)
         self._ceilings = np.full(count + 1, UNRANKED, np.int8)
         self._contention_costs = np.zeros(count + 1)
-        self._congested: Flags = np.zeros(count + 1, np.bool_)
+        self._overloaded: Flags = np.zeros(count + 1, np.bool_)
         self._busy_room = np.full(count + 1, -math.inf)  # the cores left below 100%, if the node lacks nothing but CPU
         self._chances = self._model.weights(_SCENARIOS)
         self._sure_overload = sure_overload(self._model, _SCENARIOS)
@@ -175,15 +175,15 @@ class RiskRanking:
         find_spread = find_spread or (lambda: Spread.over_nodes(np.zeros(len(rows), np.intp)))
         return scores_by_risk(self.risks(pod, rows), find_spread, filtered_out=filtered_out)
 
-    def count_congested(self, rows: NDArray[np.intp]) -> int:
+    def count_overloaded(self, rows: NDArray[np.intp]) -> int:
         """Return how many of the nodes are overloaded now."""
-        return int(np.count_nonzero(self._congested.take(rows)))
+        return int(np.count_nonzero(self._overloaded.take(rows)))
 
     def risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
         """Return the risks on each node. One that is not fully measured counts as the median node, or as worse."""
         contention = NodeRisks(
             cost=self._contention_costs.take(rows),
-            danger=Danger.PRESENT_OVERLOAD.where(self._congested.take(rows)),
+            danger=Danger.PRESENT_OVERLOAD.where(self._overloaded.take(rows)),
         )
         measured = self._ceilings.take(rows) != UNRANKED
         if not measured.any():
@@ -499,18 +499,18 @@ class RiskRanking:
         self._busy_room[rows] = np.where(lacks_only_cpu & (scores[cpu.index] < full), room, -math.inf)
 
     def _fill_contention(self, rows: slice, scores: Floats, certain: Floats, *, ranked: Flags) -> None:
-        """Judge what no forecast covers: pressure, missed SLOs, and whatever is known of a partly measured node."""
+        """Judge what no forecast covers: pressure, missed objectives, and what is known of a partly measured node."""
         newest = self._standings.newest
         threshold = self._buoyancy.filter_below
         present_headroom = headroom(scores)
         unforecast_headroom = np.where(ranked, headroom(scores[self._avoided_if_busy]), present_headroom)
         contended = below(unforecast_headroom, threshold + NEAR_LIMIT)
-        congested = below(headroom(certain), threshold)
-        contended |= below(present_headroom, threshold) & ~congested  # it may be overloaded
+        overloaded = below(headroom(certain), threshold)
+        contended |= below(present_headroom, threshold) & ~overloaded  # it may be overloaded
         if newest.include != "off":
             contended |= newest.slack[rows] <= 0
         self._contention_costs[rows] = np.where(contended, _CONTENDED_COST, 0.0)
-        self._congested[rows] = congested
+        self._overloaded[rows] = overloaded
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

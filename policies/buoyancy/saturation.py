@@ -3,7 +3,7 @@
     raw        = use, without page cache, plus pressure once the use reaches the gate
     saturation = max(0, (raw - zero) / (full - zero))
 
-0 is idle, 1 is saturated, and more than 1 is oversubscribed. Pressure is the share of time that tasks wait for the
+0 is idle, 1 is saturated, and more than 1 is saturated. Pressure is the share of time that tasks wait for the
 resource. For example, take `zero` 0, `full` 1 and a gate of 0.8. A use of 0.9 with a pressure of 0.2 then gives 1.1.
 
 `compute_saturation` applies this to every resource, node and evaluation time. A missing or stale reading gives a
@@ -39,8 +39,8 @@ type Flags = NDArray[np.bool_]
 DIGITS: Final = 9
 # `1 - 0.9` is 0.09999999999999998: without a tolerance, a node at R = 0.9 would be refused at a threshold of 0.1.
 TOLERANCE: Final = 1e-9
-# Some nodes cannot report pressure. Their use never exceeds 1, so they would never count as oversubscribed. Their
-# pressure is therefore estimated, with numbers that make a use above 0.9 count as oversubscribed.
+# Some nodes cannot report pressure. Their use never exceeds 1, so they would never count as saturated. Their
+# pressure is therefore estimated, with numbers that make a use above 0.9 count as saturated.
 _WAITING_FROM: Final = 0.85
 _WAITING_SLOPE: Final = 2.0
 _CLEARLY_LONGER: Final = 0.2  # share of time; arbitrary: real servers get their work in bursts

@@ -8,11 +8,11 @@ from typing import Final
 
 from policies.consolidation.limits import under_consolidation
 from policies.consolidation.pins import is_leaving
+from policies.eviction.checks.history import in_flight
+from policies.eviction.checks.limits import LIMITS, LimitKey, evictions_in_window, limit_key_of, sized_limit
+from policies.eviction.checks.no_probe import ready_wait
+from policies.eviction.checks.order import Trait, checks_with
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.history import in_flight
-from policies.eviction.rails.limits import LIMITS, LimitKey, evictions_in_window, limit_key_of, sized_limit
-from policies.eviction.rails.no_probe import ready_wait
-from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.surge_or_evict import release_for_plan
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
@@ -22,7 +22,7 @@ from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.messages import without_pod_name
 from policies.values.plans import CONSOLIDATION
 
-_FAILURES: Final = rails_with(Trait.FAILURE)
+_FAILURES: Final = checks_with(Trait.FAILURE)
 _START_SECONDS: Final = 30.0  # a guess: installing a plan and starting a pod
 
 
@@ -58,14 +58,14 @@ def own_moves(moves: Sequence[Move]) -> list[Move]:
 
 
 def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
-    """Return those of a node's outstanding moves that the rails allow now, and whose targets have room now.
+    """Return those of a node's outstanding moves that the safety checks allow now, and whose targets have room now.
 
     No move counts on another move of the same plan, for room or for a partner, so no replacement has to wait. While a
     pod is held by anything but the pace of the moves themselves, none moves: the others might move in vain.
     """
     context = under_consolidation(context)
     if (held := next(_obstacles(moves, context), None)) is not None:
-        failure = next((refusal for refusal in _obstacles(moves, context) if refusal.rail in _FAILURES), None)
+        failure = next((refusal for refusal in _obstacles(moves, context) if refusal.check in _FAILURES), None)
         return NextMoves(refusal=held, failure=failure)
     occupancy = context.new_occupancy()
     replacements = context.replacements
@@ -99,9 +99,9 @@ def _obstacles(moves: Sequence[Move], context: EvictionContext) -> Iterator[Refu
     for move in moves:
         candidate = _candidate(move, context)
         refusal = release_for_plan(candidate, context)
-        if isinstance(refusal, Victim) or refusal.rail == LIMITS:
+        if isinstance(refusal, Victim) or refusal.check == LIMITS:
             continue
-        if refusal.rail in _FAILURES or not any(in_flight(context.ref(candidate), context)):
+        if refusal.check in _FAILURES or not any(in_flight(context.ref(candidate), context)):
             yield replace(refusal, message=f"{move.pod}: {without_pod_name(refusal.message, move.pod)}")
 
 

@@ -10,8 +10,8 @@ from typing import Final
 
 from policies.consolidation.immovable import goes_with_node
 from policies.consolidation.last_pods import DEFAULT_THRESHOLD
+from policies.eviction.checks.limits import PDB, pdb_never_allows
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.limits import PDB, pdb_never_allows
 from policies.feasibility.node_filters import tolerated
 from policies.values.cluster import Node, Pdb, Taint
 from policies.values.consolidation import Pin, Stay, StayReason
@@ -40,7 +40,7 @@ def _heeded_pdbs(pod: Pod, context: EvictionContext) -> list[Pdb]:
 def _pin(pod: Pod, fact: str, *, lasting: bool) -> Pin:
     remedy = f"; let the DaemonSet {TOLERATE}" if lasting else ""
     message = f"{fact}, so Karpenter would keep the node{remedy}"
-    return Pin(uid=pod.uid, pod=str(pod), rail=PDB, message=message, lasting=lasting)
+    return Pin(uid=pod.uid, pod=str(pod), check=PDB, message=message, lasting=lasting)
 
 
 def pin_by_pdb(candidate: Candidate, context: EvictionContext) -> Pin | None:

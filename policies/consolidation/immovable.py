@@ -4,9 +4,9 @@ from dataclasses import replace
 from typing import Final
 
 from policies.consolidation.last_pods import IGNORED_BY_DRAINS, is_only_observed
+from policies.eviction.checks import pod as pod_checks
+from policies.eviction.checks.order import PLAN_CHECKS, Reads
 from policies.eviction.context import preview_context
-from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails.order import PLAN_RAILS, Reads
 from policies.model.policy import Policy
 from policies.scope import PodScope, owners
 from policies.values.cluster import Cluster
@@ -26,23 +26,25 @@ def goes_with_node(pod: Pod) -> bool:
 class ImmovablePods:
     """Tells whether a pod would pin any node that it runs on. It is cheap, and works for pending pods too.
 
-    Rails that need other objects, such as PDBs or volumes, are not asked. A pod that passes may still pin its node.
+    Checks that need other objects, such as PDBs or volumes, are not asked. A pod that passes may still pin its node.
     """
 
     def __init__(self, policy: Policy, own_namespace: str) -> None:
         self._context = preview_context(Cluster(now=_FAR_FUTURE), policy, observing=False, own_namespace=own_namespace)
         self._ignored = IGNORED_BY_DRAINS if policy.plan.consolidation.last_pods == "leave" else frozenset()
-        self._checks = [rail.check for rail in PLAN_RAILS if rail.reads is Reads.POD and rail.name not in self._ignored]
+        self._checks = [
+            check.run for check in PLAN_CHECKS if check.reads is Reads.POD and check.name not in self._ignored
+        ]
         self._scope = PodScope.under(policy, own_namespace)
         self._reads_owner_kind = any(match.owner_kinds for match in policy.eviction.discard_empty_dirs.matching)
 
-    def rail_of(self, pod: Pod) -> str | None:
-        """Return the name of a rail that keeps a pod on its node for as long as it runs, or None."""
+    def check_of(self, pod: Pod) -> str | None:
+        """Return the name of a safety check that keeps a pod on its node for as long as it runs, or None."""
         if goes_with_node(pod):
             return None
         found = owners(pod)
         if not found:
-            return pod_rails.BARE
+            return pod_checks.BARE
         if pod.annotations and pod.started_at is None:
             pod = replace(pod, started_at=0.0)
         if self._reads_owner_kind and traits_of(found[-1]) is REPLICA_SET:
@@ -55,9 +57,9 @@ class ImmovablePods:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="", workload=found[-1])
         for check in self._checks:
             if (refusal := check(candidate, self._context)) is not None:
-                return refusal.rail
+                return refusal.check
         by_drain = self._ignored and not is_only_observed(pod, self._context)
         # With enrolment, the replacement of another scheduler's pod may be in scope.
         if not by_drain and self._scope.exemption(pod, any_scheduler=self._scope.scope.enrolment) is not None:
-            return pod_rails.SCOPE
-        return pod_rails.POD_GROUP if any(group.singly is False for group in pod.groups) else None
+            return pod_checks.SCOPE
+        return pod_checks.POD_GROUP if any(group.singly is False for group in pod.groups) else None

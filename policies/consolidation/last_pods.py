@@ -7,10 +7,10 @@ the other stays.
 from collections.abc import Collection, Iterator
 from typing import Final, NamedTuple
 
+from policies.eviction.checks import order
+from policies.eviction.checks import pod as pod_checks
+from policies.eviction.checks.surge import runs_alone
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import order
-from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails.surge import runs_alone
 from policies.feasibility.preferences import ZONE, preferences_of
 from policies.model.enforcing import barring_setting
 from policies.values.cluster import Node, WorkloadRef, is_closed
@@ -19,8 +19,8 @@ from policies.values.handover import NODE_POOL, OWN_LABEL
 from policies.values.pods import SAFE_TO_EVICT, SAFE_VOLUMES, Pod, volume_names
 from policies.values.resources import CPU, MEMORY
 
-# These rails limit what Bayplan itself evicts. They do not say that a move would harm the pod.
-IGNORED_BY_DRAINS: Final = frozenset({pod_rails.CRITICAL, pod_rails.PROTECTED, pod_rails.SCOPE, order.MAX_GRACE})
+# These safety checks limit what Bayplan itself evicts. They do not say that a move would harm the pod.
+IGNORED_BY_DRAINS: Final = frozenset({pod_checks.CRITICAL, pod_checks.PROTECTED, pod_checks.SCOPE, order.MAX_GRACE})
 NOT_DRAINED: Final = "not-drained"
 """Under `lastPods: leave`, the autoscaler would not drain this pod, or the drain would cause downtime.
 

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from policies.eviction.checks.order import under_plan
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import under_plan
 
 
 def under_consolidation(context: EvictionContext) -> EvictionContext:

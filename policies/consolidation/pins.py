@@ -9,13 +9,13 @@ from typing import Final
 from policies.consolidation.daemons import pin_by_pdb
 from policies.consolidation.immovable import goes_with_node
 from policies.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles
+from policies.eviction.checks import history, order, workload
+from policies.eviction.checks.evicts_first import EVICTS_FIRST
+from policies.eviction.checks.failed_starts import PODS_NOT_STARTING, stopped_namespaces
+from policies.eviction.checks.order import RefusalDuration
+from policies.eviction.checks.pod import VETOES
+from policies.eviction.checks.work_in_progress import may_be_worker
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import history, order, workload
-from policies.eviction.rails.evicts_first import EVICTS_FIRST
-from policies.eviction.rails.failed_starts import PODS_NOT_STARTING, stopped_namespaces
-from policies.eviction.rails.order import RefusalDuration
-from policies.eviction.rails.pod import VETOES
-from policies.eviction.rails.work_in_progress import may_be_worker
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.model.plan import DAY
 from policies.values.cluster import WorkloadRef
@@ -36,12 +36,12 @@ UNMEASURED: Final = "unmeasured"
 What to do: Give it requests.
 """
 # Nodes are judged as a whole, before their pods, and the pace is checked with each move.
-_ASKED: Final = tuple(rail for rail in order.PLAN_RAILS if rail.duration is not RefusalDuration.PACE)
+_ASKED: Final = tuple(check for check in order.PLAN_CHECKS if check.duration is not RefusalDuration.PACE)
 _NEVER_WAITED_FOR: Final = frozenset(
-    {UNMEASURED, PODS_NOT_STARTING, *(rail.name for rail in _ASKED if rail.duration > RefusalDuration.BRIEF)}
+    {UNMEASURED, PODS_NOT_STARTING, *(check.name for check in _ASKED if check.duration > RefusalDuration.BRIEF)}
 )
-_VETOES: Final = [rail for rail in _ASKED if rail.name == VETOES]
-_OF_DRAINS: Final = [rail for rail in _ASKED if rail.name in IGNORED_BY_DRAINS]
+_VETOES: Final = [check for check in _ASKED if check.name == VETOES]
+_OF_DRAINS: Final = [check for check in _ASKED if check.name in IGNORED_BY_DRAINS]
 # `find_drain_obstacles` looks for gaps in their place.
 _ABOUT_GAPS: Final = frozenset({workload.READY_FLOOR, order.NEEDS_SURGE, EVICTS_FIRST})
 _OWN_FIELDS: Final = frozenset({"name", "uid", "node", "created_at", "bound_at", "started_at", "ready_since"})
@@ -57,16 +57,16 @@ def is_leaving(pod: Pod, context: EvictionContext) -> bool:
 
 def can_wait_for(pin: Pin) -> bool:
     """Return whether a pin passes soon enough to keep a closed node closed."""
-    return not pin.lasting and pin.rail not in _NEVER_WAITED_FOR
+    return not pin.lasting and pin.check not in _NEVER_WAITED_FOR
 
 
 def pin_by(pod: Pod, refusal: Refusal, *, lasting: bool = True) -> Pin:
     """Return a pod's refusal as a pin."""
-    return Pin(uid=pod.uid, pod=str(pod), rail=refusal.rail, message=refusal.message, lasting=lasting)
+    return Pin(uid=pod.uid, pod=str(pod), check=refusal.check, message=refusal.message, lasting=lasting)
 
 
 def as_candidate(pod: Pod) -> Candidate:
-    """Return a pod as the rails are asked about it."""
+    """Return a pod as the safety checks are asked about it."""
     return Candidate(pod=pod, node=pod.node or "", rule=CONSOLIDATION, reason="")
 
 
@@ -80,7 +80,7 @@ def _gravest(pins: Iterable[Pin]) -> Pin | None:
 
 
 class PinFinder:
-    """Asks the rails about pods. The context comes from `under_consolidation`, and their nodes have no veto.
+    """Asks the safety checks about pods. The context comes from `under_consolidation`, and their nodes have no veto.
 
     `surge_only` collects the UIDs of the pods that were found to need a surge, and `by_drain` of those that are left to
     the autoscaler.
@@ -89,7 +89,7 @@ class PinFinder:
     def __init__(self, context: EvictionContext, *, resting: Mapping[order.WorkloadOnNode, float]) -> None:
         self._context = context
         self._resting = resting
-        self._cleared: dict[Owner | None, tuple[object, str]] = {}  # by controller: a pod that no rail refused
+        self._cleared: dict[Owner | None, tuple[object, str]] = {}  # by controller: a pod that no safety check refused
         self._stopped = stopped_namespaces(context)
         self.surge_only: set[str] = set()
         self.by_drain: set[str] = set()
@@ -118,15 +118,15 @@ class PinFinder:
 
     def _is_for_drain(self, candidate: Candidate) -> bool:
         leaves = self._context.policy.plan.consolidation.last_pods == "leave"
-        return leaves and any(rail.check(candidate, self._context) for rail in _OF_DRAINS)
+        return leaves and any(check.run(candidate, self._context) for check in _OF_DRAINS)
 
     def pins_of_drain(self, pod: Pod) -> Iterator[Pin]:
         """Yield all that keeps a pod from being left to a drain. No autoscaler starts one against a PDB."""
         context = self._context
         candidate = as_candidate(pod)
-        for rail in _ASKED:
-            if rail.name not in IGNORED_BY_DRAINS | _ABOUT_GAPS and (refusal := rail.check(candidate, context)):
-                yield pin_by(pod, refusal, lasting=rail.duration_for(candidate, context) is RefusalDuration.LASTING)
+        for check in _ASKED:
+            if check.name not in IGNORED_BY_DRAINS | _ABOUT_GAPS and (refusal := check.run(candidate, context)):
+                yield pin_by(pod, refusal, lasting=check.duration_for(candidate, context) is RefusalDuration.LASTING)
         for obstacle in find_drain_obstacles(pod, context):
             yield pin_by(pod, Refusal(NOT_DRAINED, obstacle.message))
         yield from self._pins_of_namespace(pod)
@@ -137,7 +137,7 @@ class PinFinder:
             yield pin_by(pod, refusal, lasting=False)
 
     def _likeness(self, pod: Pod) -> object:
-        """Return what the rails other than `min-age` see of a pod, or None if they may tell it from its siblings.
+        """Return what the checks other than `min-age` see of a pod, or None if they may tell it from its siblings.
 
         Asking them about one pod for many makes a large cluster several times faster.
         """
@@ -161,8 +161,8 @@ class PinFinder:
         candidate = replace(candidate, pod=replace(candidate.pod, annotations={DO_NOT_DISRUPT: value}))
         return next(self._pins_by(_VETOES, candidate), None)
 
-    def _pins_by(self, rails: Iterable[order.Rail], candidate: Candidate) -> Iterator[Pin]:
-        for refusal, duration in find_protections(candidate, self._context, rails, surge_first=False):
+    def _pins_by(self, checks: Iterable[order.SafetyCheck], candidate: Candidate) -> Iterator[Pin]:
+        for refusal, duration in find_protections(candidate, self._context, checks, surge_first=False):
             if duration is None or (refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY):
                 self.surge_only.add(candidate.pod.uid)
             if duration is not None:

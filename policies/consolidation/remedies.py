@@ -9,11 +9,11 @@ from policies.consolidation.daemons import TOLERATE, pin_by_pdb
 from policies.consolidation.immovable import goes_with_node
 from policies.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles, release_volumes
 from policies.consolidation.pins import PinFinder, as_candidate, can_wait_for
+from policies.eviction.checks import order, storage
+from policies.eviction.checks import pod as pod_checks
+from policies.eviction.checks.surge import is_single_worker
+from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import order, storage
-from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails.surge import is_single_worker
-from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.remedies import (
     IF_TWO_MAY_RUN,
     LIFTED_BY_OPT_IN,
@@ -43,8 +43,8 @@ class Remedies:
             return self._for_daemon(pod)
         found = [*self._finder.pins_of_move(pod)]
         # A busy worker may become idle, but its opt-in frees it at once.
-        pins = {pin.rail: pin for pin in found if pin.lasting or pin.rail == WORK_IN_PROGRESS}
-        if not all(pin.rail in pins or can_wait_for(pin) for pin in found):  # it would stay for hours all the same
+        pins = {pin.check: pin for pin in found if pin.lasting or pin.check == WORK_IN_PROGRESS}
+        if not all(pin.check in pins or can_wait_for(pin) for pin in found):  # it would stay for hours all the same
             return None
         drainable = not IGNORED_BY_DRAINS.isdisjoint(pins)
         grace = 0.0
@@ -59,7 +59,7 @@ class Remedies:
         return Remedy(changes=tuple(dict.fromkeys(filter(None, lines))), max_grace=grace, by_drain=by_drain)
 
     def _for_move(self, pod: Pod, pins: Mapping[str, Pin]) -> list[str | None]:
-        others = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
+        others = {check: pin for check, pin in pins.items() if not _is_lifted_by_surge(pin)}
         lines = [line for pin in others.values() for line in self._for_pin(pin, pod, pins) or [None]]
         if len(others) == len(pins):
             return lines
@@ -82,29 +82,29 @@ class Remedies:
         if self._context.policy.plan.consolidation.last_pods == "pin":
             yield "set plan.consolidation.lastPods to leave, which concerns all protected and excluded namespaces"
         yield from (obstacle.remedy for obstacle in find_drain_obstacles(pod, self._context))
-        pins = {pin.rail: pin for pin in self._finder.pins_of_drain(pod) if pin.lasting and pin.rail != NOT_DRAINED}
+        pins = {pin.check: pin for pin in self._finder.pins_of_drain(pod) if pin.lasting and pin.check != NOT_DRAINED}
         for pin in pins.values():
             yield from [None] if _is_lifted_by_surge(pin) else self._for_pin(pin, pod, pins) or [None]
 
-    def _for_pin(self, pin: Pin, pod: Pod, rails: Container[str]) -> list[str | None]:
+    def _for_pin(self, pin: Pin, pod: Pod, checks: Container[str]) -> list[str | None]:
         if (ref := self._context.cluster.workload_of.get(pod.uid)) is None:
             return []
-        match pin.rail:
-            case pod_rails.SCOPE:
+        match pin.check:
+            case pod_checks.SCOPE:
                 return self._for_scope(pod)
-            case rail if rail in LIFTED_BY_OPT_IN:
-                return [self._opt_in(pod, rails)]
+            case check if check in LIFTED_BY_OPT_IN:
+                return [self._opt_in(pod, checks)]
             case storage.LOCAL_STORAGE:
                 return [release_volumes(pod, ref)]
-            case pod_rails.VETOES:
+            case pod_checks.VETOES:
                 # Or the annotation returns with the next pod.
-                vetoes = pod_rails.find_vetoes(as_candidate(pod), self._context, pod_as="its pod template")
+                vetoes = pod_checks.find_vetoes(as_candidate(pod), self._context, pod_as="its pod template")
                 return [f"if {ref} can do without it, remove the {veto.message}" for veto in vetoes]
         return []
 
-    def _opt_in(self, pod: Pod, rails: Container[str]) -> str | None:
+    def _opt_in(self, pod: Pod, checks: Container[str]) -> str | None:
         command = opt_in_command(pod, self._context.cluster)
-        return command and f"{command}  # {condition_to_move(pod, rails, self._context)}"
+        return command and f"{command}  # {condition_to_move(pod, checks, self._context)}"
 
     def _for_scope(self, pod: Pod) -> list[str | None]:
         as_if_listed = replace(self._context.scope, as_if_listed=True)
@@ -139,4 +139,4 @@ def _is_free_of_gaps(pod: Pod, context: EvictionContext) -> bool:
 
 
 def _is_lifted_by_surge(pin: Pin) -> bool:
-    return order.Trait.LIFTED_BY_SURGE in order.RAIL_NAMED[pin.rail].traits
+    return order.Trait.LIFTED_BY_SURGE in order.CHECK_NAMED[pin.check].traits

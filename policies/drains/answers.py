@@ -11,8 +11,8 @@ from policies.drains.new_nodes import why_no_node_comes, why_room_stays_short
 from policies.drains.notices import is_draining, notice_of, shutdown_time, spare_time
 from policies.drains.room import SHORT_OF_ROOM
 from policies.drains.surroundings import Surroundings
+from policies.eviction.checks.two_copies import why_never_evicted
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.two_copies import why_never_evicted
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, EvictionRequest, HoldPhase, PassCause
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod

@@ -12,12 +12,12 @@ from typing import Final
 
 from policies.drains import add_ons
 from policies.drains.notices import is_draining
+from policies.eviction.checks import surge
+from policies.eviction.checks.pod import check_protected
+from policies.eviction.checks.stateful import is_single, opts_in
+from policies.eviction.checks.two_copies import check_copies, detached_labels, why_budget_is_short
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import Halt, find_halt
-from policies.eviction.rails import surge
-from policies.eviction.rails.pod import check_protected
-from policies.eviction.rails.stateful import is_single, opts_in
-from policies.eviction.rails.two_copies import check_copies, detached_labels, why_budget_is_short
 from policies.eviction.verdict.intents import DRAIN
 from policies.model.policy import Policy
 from policies.scope import PodScope

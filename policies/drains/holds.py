@@ -20,9 +20,9 @@ from policies.drains.callers import is_listed
 from policies.drains.deadlines import deadline_of, end_by_notice, end_of_surge, longest_hold, slowdown_of
 from policies.drains.new_nodes import why_no_node_comes
 from policies.drains.notices import is_draining
+from policies.eviction.checks.failed_starts import why_broken
+from policies.eviction.checks.two_copies import why_budget_is_short
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.failed_starts import why_broken
-from policies.eviction.rails.two_copies import why_budget_is_short
 from policies.eviction.slow_starts import is_on_its_way, last_start, wait_for_new_pod
 from policies.surge.state_machine import UNSCHEDULABLE_FOR
 from policies.values.cluster import Workload

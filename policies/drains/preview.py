@@ -24,9 +24,9 @@ from policies.drains.deadlines import longest_hold
 from policies.drains.new_nodes import may_grow, why_no_node_comes, why_room_stays_short
 from policies.drains.notices import is_doomed, notice_of, spare_time
 from policies.drains.room import SHORT_OF_ROOM, OpenRoom, demand_of
+from policies.eviction.checks.limits import check_pdb, pdb_never_allows
+from policies.eviction.checks.two_copies import why_never_evicted
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.limits import check_pdb, pdb_never_allows
-from policies.eviction.rails.two_copies import why_never_evicted
 from policies.eviction.slow_starts import quickest_start
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import run_predicates

@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 
 from policies.drains.preview import DrainPreviewer, Outcome
+from policies.eviction.checks.limits import pdb_never_allows
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.limits import pdb_never_allows
 from policies.values.drains import EvictionHold, Stake
 from policies.values.evictions import Candidate
 

@@ -10,8 +10,8 @@ from collections.abc import Iterable
 from typing import Final
 
 from policies.drains import eligibility
+from policies.eviction.checks.failed_starts import why_broken
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.failed_starts import why_broken
 from policies.feasibility.node_filters import matches_node_affinity, tolerated
 from policies.values.cluster import Node, Taint, Workload
 from policies.values.pods import Pod

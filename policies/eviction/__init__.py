@@ -3,7 +3,7 @@
 The proposals come from `policies/rules/`, and are served by urgency. Eviction fails closed, so whatever is unknown
 refuses a move. Read `choosing.py` first: it takes the first candidate that the verdict accepts.
 
-* `rails/` has the safety checks, and `verdict/` judges a move as a whole.
+* `checks/` has the safety checks, and `verdict/` judges a move as a whole.
 * `overload_gain.py` weighs a move by the expected overload that it removes, and `benefit.py` judges it afterwards.
 * `spreading.py` keeps a workload's replicas apart, and notes in the record if it cannot.
 * `slow_starts.py` says how long a replacement may take.

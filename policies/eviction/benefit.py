@@ -92,12 +92,12 @@ def with_newest_slack(record: EvictionRecord, slack: Mapping[str, float]) -> Evi
 
 
 def is_for_load(record: EvictionRecord) -> bool:
-    """Return whether a pod was evicted because of measured load or an SLO."""
+    """Return whether a pod was evicted because of measured load or an objective."""
     return record.counts and was_proposed_for_load(record)
 
 
 def was_proposed_for_load(record: EvictionRecord) -> bool:
-    """Return whether measured load or an SLO was the reason for a record, whatever became of it."""
+    """Return whether measured load or an objective was the reason for a record, whatever became of it."""
     return bool(record.verification.before) or record.rule in _PLANS_FOR_LOAD
 
 

@@ -1,7 +1,7 @@
-"""Checks that evicting a pod would relieve an oversubscribed node enough to justify the disruption.
+"""Checks that evicting a pod would relieve a saturated node enough to justify the disruption.
 
 A pod that is too small by itself may still be evicted as the first of a set of pods that are large enough together. All
-pods in a set must pass every rail now, fit on other nodes together, and be evictable within `SET_WITHIN`. No capacity
+pods in a set must pass every check now, fit on other nodes together, and be evictable within `SET_WITHIN`. No capacity
 is reserved for a set: each of its other pods is checked again in a later cycle.
 
 A move therefore need not end the overload. If a pod that may not move causes the load, its small neighbours stay. A
@@ -17,11 +17,11 @@ from typing import Final
 
 from policies.buoyancy.headroom import spare_load
 from policies.buoyancy.saturation import above, below
+from policies.eviction.checks.limits import evictions_in_window, limit_key_of, sized_limit
+from policies.eviction.checks.pod import is_evictable_kind
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain
-from policies.eviction.rails.limits import evictions_in_window, limit_key_of, sized_limit
-from policies.eviction.rails.pod import is_evictable_kind
 from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
 from policies.values.formatting import format_share
 

@@ -1,7 +1,7 @@
 """Chooses the pods to evict, from the proposals that the rules have made. Nothing is evicted here.
 
 A proposal lists candidates in its rule's order of preference. Its victim is the first candidate that passes every
-safety check (every rail) and has a destination. `verdict/judging.py` decides that for a single candidate.
+safety check (every safety check) and has a destination. `verdict/judging.py` decides that for a single candidate.
 
 Proposals are handled in order, on one shared forecast of the cluster. Each victim is added to the forecast before the
 next proposal is checked. It then counts against the limits, its PDB and its workload's Ready replicas, and its requests
@@ -13,11 +13,11 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from policies.eviction.bystanders import ReliefCheck
+from policies.eviction.checks.limits import LIMITS, check_limits
+from policies.eviction.checks.order import waived_for
+from policies.eviction.checks.work import describe_work_at_risk, is_repair
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.rails.limits import LIMITS, check_limits
-from policies.eviction.rails.order import waived_for
-from policies.eviction.rails.work import describe_work_at_risk, is_repair
 from policies.eviction.spreading import noting_lost_spread
 from policies.eviction.verdict.advice import with_whole_advice
 from policies.eviction.verdict.destinations import weighs_spread
@@ -42,16 +42,16 @@ def choose(
     proposals: Sequence[Proposal],
     context: EvictionContext,
     standings: Mapping[str, NodeStanding],
-    troubled: Collection[str],
+    recovering: Collection[str],
 ) -> tuple[Outcome, ...]:
     """Return the outcome of each proposal, in order, with all refusals.
 
     A proposal that allows several victims has one outcome for each.
-    `standings` are the newest node scores. The nodes in `troubled` are overloaded or have not fully recovered, and
+    `standings` are the newest node scores. The nodes in `recovering` are overloaded or have not fully recovered, and
     cannot be destinations.
     """
     proposed = frozenset(candidate.pod.uid for proposal in proposals for candidate in proposal.candidates)
-    forecast = forecast_cluster(replace(context, proposed=proposed), standings, troubled)
+    forecast = forecast_cluster(replace(context, proposed=proposed), standings, recovering)
     group_refusals: _GroupRefusals = {}
     outcomes = tuple(
         outcome for proposal in proposals for outcome in _choose_victims(proposal, forecast, group_refusals)
@@ -118,7 +118,7 @@ def _with_explanation(victim: Victim, proposed: Candidate, forecast: ClusterFore
 
 
 def _add_to_forecast(victim: Victim, forecast: ClusterForecast) -> None:
-    """Let later candidates see this move: on its destination, and in the counts of the rails."""
+    """Let later candidates see this move: on its destination, and in the counts of the safety checks."""
     forecast.expect(victim)
     forecast.context = forecast.context.plus(victim)
 
@@ -177,15 +177,15 @@ def _check_candidate(
 
 def _binds_surges(refusal: Refusal, candidate: Candidate, context: EvictionContext) -> bool:
     """Return False for a limit that stops only fixes that evict first. Other pods of the group may still surge."""
-    if refusal.rail != LIMITS or not context.policy.is_paced_fix(surged := replace(candidate, surge=True)):
+    if refusal.check != LIMITS or not context.policy.is_paced_fix(surged := replace(candidate, surge=True)):
         return True
     return check_limits(surged, context) == refusal
 
 
 def _groups_of(candidate: Candidate, context: EvictionContext) -> tuple[_Group, ...]:
     """Return the groups that a candidate is in, the widest first."""
-    # A rule can have limits of its own, and some kinds of move skip some rails. A refusal of one kind of move therefore
-    # says nothing about another kind.
+    # A rule can have limits of its own, and some kinds of move skip some checks. A refusal of one kind of move
+    # therefore says nothing about another kind.
     rule = candidate.rule if candidate.rule in context.policy.rules else None
     kind_of_move = (rule, waived_for(candidate))
     return (

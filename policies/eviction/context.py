@@ -1,4 +1,4 @@
-"""The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
+"""The input of every safety check: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
@@ -31,7 +31,7 @@ _NOT_READ: Final = with_cause("the objects around the pod were not read", CheckC
 
 
 class VictimIndex:
-    """Lookups into the victims of a cycle, so that a rail does not take longer with each victim."""
+    """Lookups into the victims of a cycle, so that a safety check does not take longer with each victim."""
 
     def __init__(self, victims: tuple[Victim, ...], cluster: Cluster) -> None:
         self.victims = victims
@@ -89,7 +89,7 @@ class EvictionContext:
     # The whole ledger of evictions, including those that were refused or only observed.
     records: tuple[EvictionRecord, ...] = ()
     # False if the ledger was not read. An empty `records` then does not mean that nothing was evicted.
-    has_ledger: bool = True
+    has_records: bool = True
     # Since when earlier cycles have seen each problem. None if nothing is known of them, so that nothing waits.
     sightings: Sightings | None = None
     # The UIDs of all candidates in this cycle.
@@ -104,7 +104,7 @@ class EvictionContext:
     # The newest scores of each node, by its name.
     standings: Mapping[str, NodeStanding] = field(default_factory=dict, repr=False, compare=False)
     # The nodes with a sustained overload.
-    troubled: Collection[str] = ()
+    recovering: Collection[str] = ()
     # The nodes that are overloaded, but not yet for long enough for a rule to act.
     heating: frozenset[str] = frozenset()
     # The workloads (`namespace/name`) that use almost no CPU.
@@ -144,7 +144,7 @@ class EvictionContext:
     # For a plan, `policy` has the limits of plans in place of `eviction.limits`. This keeps the original ones.
     single_limits: tuple[Limit, ...] = ()
     # Whether the plan is for pending pods whose room no extender holds, so that another pod could take it.
-    unheld: bool = False
+    unreserved: bool = False
     # Each pending pod's wait for the node autoscaler.
     autoscaler_waits: Mapping[str, AutoscalerWait] = field(default_factory=dict)
 
@@ -335,7 +335,7 @@ def live_context(  # noqa: PLR0913  # none has a default, so that none can be fo
         observing=observing,
         controls=controls or Controls(unreadable="they were not asked for"),
         records=records or (),
-        has_ledger=records is not None,
+        has_records=records is not None,
         surge_obstacle=lookups.obstacle if lookups else lambda _: _NOT_READ,
         autoscaler_of=lookups.find_autoscaler if lookups else lambda _: None,
         **_fields_of(load),

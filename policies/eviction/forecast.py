@@ -12,9 +12,9 @@ from policies.buoyancy.headroom import BatchMoveScores, headroom_with
 from policies.buoyancy.node_scores import Standings
 from policies.buoyancy.ranking import rate_node
 from policies.buoyancy.saturation import Anchors, capacity
+from policies.eviction.checks.history import is_in_flight
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import find_placeholders, is_among
-from policies.eviction.rails.history import is_in_flight
 from policies.eviction.slow_starts import starts_slowly
 from policies.feasibility.occupancy import Codes, Mask, Occupancy
 from policies.feasibility.replacement import Replacements
@@ -31,7 +31,7 @@ from policies.values.signals import Confidence, Floats, NodeStanding
 class ClusterForecast:
     """The expected requests and scores of all nodes once the chosen and in-flight moves are complete.
 
-    This is a mutable working copy for one cycle, built by `forecast_cluster`. `troubled` names the overloaded nodes.
+    This is a mutable working copy for one cycle, built by `forecast_cluster`. `recovering` names the overloaded nodes.
     `unsized` names the nodes that expect a pod of unknown size, and `expecting` the nodes that expect a pod whose load
     is not in their samples yet. `giving` names the nodes that lose a pod in this cycle.
 
@@ -40,7 +40,7 @@ class ClusterForecast:
 
     context: EvictionContext
     standings: Mapping[str, NodeStanding]
-    troubled: Collection[str]
+    recovering: Collection[str]
     occupancy: Occupancy
     unsized: set[str] = field(default_factory=set)
     expecting: set[str] = field(default_factory=set)
@@ -83,7 +83,7 @@ class ClusterForecast:
         return rows.last(Standings, (table.row,), lambda: rows.places_in(table.row))
 
     @cached_property
-    def congested(self) -> Mask:
+    def overloaded(self) -> Mask:
         """The mask of the nodes that the extender refuses to new pods, whether or not they are fully measured."""
         least = self.context.policy.buoyancy.filter_below
         table = self.standings
@@ -278,11 +278,11 @@ def is_fully_measured(standing: NodeStanding) -> bool:
 
 
 def forecast_cluster(
-    context: EvictionContext, standings: Mapping[str, NodeStanding], troubled: Collection[str]
+    context: EvictionContext, standings: Mapping[str, NodeStanding], recovering: Collection[str]
 ) -> ClusterForecast:
     """Return the forecast for a context, including its moves in flight and its victims."""
     forecast = ClusterForecast(
-        context=context, standings=standings, troubled=troubled, occupancy=context.new_occupancy()
+        context=context, standings=standings, recovering=recovering, occupancy=context.new_occupancy()
     )
     for record in awaiting_replacement(context):
         forecast.expect_in_flight(record)
@@ -293,12 +293,14 @@ def forecast_cluster(
 
 def forecast_of(context: EvictionContext) -> ClusterForecast:
     """Return the forecast under the context's own load."""
-    return forecast_cluster(context, context.standings, context.troubled)
+    return forecast_cluster(context, context.standings, context.recovering)
 
 
 def without_moves(context: EvictionContext, occupancy: Occupancy) -> ClusterForecast:
     """Return the nodes as they are, for a solver that counts the moves in flight itself."""
-    return ClusterForecast(context=context, standings=context.standings, troubled=context.troubled, occupancy=occupancy)
+    return ClusterForecast(
+        context=context, standings=context.standings, recovering=context.recovering, occupancy=occupancy
+    )
 
 
 def moves_in_flight(context: EvictionContext) -> list[EvictionRecord]:

@@ -6,8 +6,8 @@ Surges, plans and closed nodes all ask here, so that every way of stopping has t
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from policies.eviction.rails.cluster import NO_EXTENDER, is_paused
-from policies.eviction.rails.order import Trait, rails_with, state_under
+from policies.eviction.checks.cluster import NO_EXTENDER, is_paused
+from policies.eviction.checks.order import Trait, checks_with, state_under
 from policies.model.policy import Policy
 from policies.values.controls import Controls
 from policies.values.status import State
@@ -29,7 +29,7 @@ def find_halt(policy: Policy, controls: Controls) -> Halt | None:
 def find_standstill(controls: Controls) -> Halt | None:
     """Return a lasting stop under which no plan goes on and no node is emptied, although a rule's surge may finish."""
     # A replica that serves any scheduler can still follow plans.
-    stop = next((stop for stop in controls.lasting_stops if stop.rail != NO_EXTENDER or not controls.schedulers), None)
+    stop = next((stop for stop in controls.lasting_stops if stop.check != NO_EXTENDER or not controls.schedulers), None)
     return None if stop is None else Halt(state_under(stop), str(stop))
 
 
@@ -40,5 +40,5 @@ def _halts(policy: Policy, controls: Controls) -> Iterator[Halt]:
         yield Halt(State.POLICY_REJECTED, f"the newest policy was rejected: {controls.rejection}")
     if not policy.acts:
         yield Halt(State.OBSERVING, policy.why_observing())
-    outages = (stop for stop in controls.lasting_stops if stop.rail in rails_with(Trait.OUTAGE))
+    outages = (stop for stop in controls.lasting_stops if stop.check in checks_with(Trait.OUTAGE))
     yield from (Halt(State.STOPPED, str(stop)) for stop in outages)

@@ -68,7 +68,7 @@ class KnownLoad:
 
     measured: Container[str] = ()
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
-    troubled: Collection[str] = ()
+    recovering: Collection[str] = ()
     heating: frozenset[str] = frozenset()
     idle: frozenset[str] = frozenset()
     expected: ExpectedUse = field(default_factory=ExpectedUse)

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from policies.eviction.checks.two_copies import detached_labels
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.rails.two_copies import detached_labels
 from policies.feasibility.node_filters import filter_host_ports
 from policies.feasibility.occupancy import Counts, Mask
 from policies.feasibility.pod_filters import filter_anti_affinity

@@ -10,9 +10,9 @@ They count for as long as the ledger keeps their records, which is twice `evicti
 
 from collections.abc import Collection, Iterator
 
+from policies.eviction.checks.history import moves_that_led_to
 from policies.eviction.context import EvictionContext
 from policies.eviction.packed_nodes import packed_nodes
-from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.verdict.destinations import MAX_ALTERNATIVES
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.rules.violations import PodAffinityRule, PodAntiAffinityRule, TopologySpreadRule

@@ -14,7 +14,7 @@ from policies.buoyancy.expected_overload import NodeLoads, RiskModel
 from policies.buoyancy.expected_use import expected_use
 from policies.buoyancy.saturation import Anchors, per_unit
 from policies.eviction.context import EvictionContext
-from policies.eviction.slo_effects import MissCosts
+from policies.eviction.objective_effects import MissCosts
 from policies.eviction.spreading import rate_move, spread_of
 from policies.eviction.verdict.working_nodes import unproven_nodes
 from policies.feasibility.occupancy import Mask
@@ -326,7 +326,7 @@ def _by_gain(
             passed.append(candidate)
             continue
         refused.append(candidate)
-        if isinstance(answer, Refusal) and answer.rail == NOT_WORTH_MOVING:
+        if isinstance(answer, Refusal) and answer.check == NOT_WORTH_MOVING:
             return refused  # no pod has passed, and the rest are worth even less
     passed.sort(key=lambda mover: (ratings[mover.pod.uid], -mover.pod.priority), reverse=True)
     return [*refused, *passed, *waiting[len(refused) + len(passed) :]]

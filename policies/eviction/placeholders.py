@@ -13,8 +13,8 @@ from collections.abc import Callable, Container, Iterable
 from typing import Final
 
 from policies.buoyancy.saturation import fresh_values
+from policies.eviction.checks.pod import check_protected, check_vetoes, veto_since_decision
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.pod import check_protected, check_vetoes, veto_since_decision
 from policies.model.workload_names import measured_name
 from policies.scope import PodScope, workload_of
 from policies.values.cluster import PDBS

@@ -5,15 +5,15 @@ from collections.abc import Callable, Container, Iterable
 from dataclasses import replace
 from typing import Final
 
+from policies.eviction.checks.evicts_first import EVICTS_FIRST
+from policies.eviction.checks.node_traffic import NODE_TRAFFIC
+from policies.eviction.checks.stateful import DATA_STORE
+from policies.eviction.checks.storage import STATEFUL_SET
+from policies.eviction.checks.versions import FLOATING_TAG
+from policies.eviction.checks.work import WORK_IN_PROGRESS
+from policies.eviction.checks.work_in_progress import may_be_worker
+from policies.eviction.checks.workload import GATEWAY
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.evicts_first import EVICTS_FIRST
-from policies.eviction.rails.node_traffic import NODE_TRAFFIC
-from policies.eviction.rails.stateful import DATA_STORE
-from policies.eviction.rails.storage import STATEFUL_SET
-from policies.eviction.rails.versions import FLOATING_TAG
-from policies.eviction.rails.work import WORK_IN_PROGRESS
-from policies.eviction.rails.work_in_progress import may_be_worker
-from policies.eviction.rails.workload import GATEWAY
 from policies.values.cluster import Cluster
 from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 
@@ -45,9 +45,9 @@ def with_namespaces_opted_in(context: EvictionContext, names: Iterable[str]) -> 
     return replace(context, cluster=replace(context.cluster, namespace_annotations={**known, **changed}))
 
 
-def condition_to_move(pod: Pod, rails: Container[str], context: EvictionContext) -> str:
-    """Say what a pod's owner must agree to. One annotation lifts all of these rails at once."""
-    conditions = [condition for rail, condition in _CONDITIONS.items() if rail in rails]
+def condition_to_move(pod: Pod, checks: Container[str], context: EvictionContext) -> str:
+    """Say what a pod's owner must agree to. One annotation lifts all of these safety checks at once."""
+    conditions = [condition for check, condition in _CONDITIONS.items() if check in checks]
     if pod.data_store:
         conditions.insert(0, "it may restart" if has_lasting_volume(pod) else "its data may be lost")
     elif may_be_worker(pod, context.cluster, context.policy):

@@ -7,7 +7,7 @@ chooses the node, so its record never has the sentence.
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from policies.buoyancy.slo_latency_curve import observed_limit
+from policies.buoyancy.latency_curve import observed_limit
 from policies.feasibility.preferences import replica_spread
 from policies.feasibility.replica_spread import ReplicaSpread
 from policies.scope import service_of

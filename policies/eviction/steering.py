@@ -103,8 +103,8 @@ def likely_node(scores: Counts, among: Mask, forecast: ClusterForecast) -> str |
 
 
 def _overloaded_by(candidate: Candidate, forecast: ClusterForecast) -> Mask:
-    oversubscribed = below(forecast.headroom_with(candidate), forecast.context.policy.buoyancy.deschedule_below)
-    return np.asarray(oversubscribed | forecast.occupancy.rows.named(forecast.troubled))
+    saturated = below(forecast.headroom_with(candidate), forecast.context.policy.buoyancy.deschedule_below)
+    return np.asarray(saturated | forecast.occupancy.rows.named(forecast.recovering))
 
 
 def why_plans_would_miss(context: EvictionContext) -> str | None:

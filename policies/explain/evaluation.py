@@ -1,4 +1,4 @@
-"""Evaluates every rule and rail for one pod, to find everything that prevents its eviction."""
+"""Evaluates every rule and safety check for one pod, to find everything that prevents its eviction."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -9,14 +9,14 @@ from typing import Final
 from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.saturation import Anchors
 from policies.eviction.bystanders import check_relief
+from policies.eviction.checks.evicts_first import EVICTS_FIRST, check_evicts_first
+from policies.eviction.checks.order import PLAN_CHECKS, SAFETY_CHECKS, Reads, RefusalDuration, checks_for
+from policies.eviction.checks.pod import check_vetoes, is_evictable_kind
+from policies.eviction.checks.stateful import is_single
+from policies.eviction.checks.surge import ask_for_obstacle, find_obstacle, why_evict_instead
+from policies.eviction.checks.workload import JUST_MISPLACED, READY_FLOOR
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.evicts_first import EVICTS_FIRST, check_evicts_first
-from policies.eviction.rails.order import PLAN_RAILS, RAILS, Reads, RefusalDuration, rails_for
-from policies.eviction.rails.pod import check_vetoes, is_evictable_kind
-from policies.eviction.rails.stateful import is_single
-from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_evict_instead
-from policies.eviction.rails.workload import JUST_MISPLACED, READY_FLOOR
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.rules.analysis import (
     SignalAnalysis,
@@ -39,8 +39,8 @@ NOT_PROPOSED: Final = "not-proposed"
 What to do: Run `bayplan explain pod` with `-o wide` to see why.
 """
 _MAY_LAST, _MAY_LAST_IN_PLANS = (
-    tuple(rail for rail in rails if rail.lasts or rail.duration >= RefusalDuration.OPEN_ENDED)
-    for rails in (RAILS, PLAN_RAILS)
+    tuple(check for check in checks if check.lasts or check.duration >= RefusalDuration.OPEN_ENDED)
+    for checks in (SAFETY_CHECKS, PLAN_CHECKS)
 )
 
 
@@ -104,12 +104,12 @@ class EvictionCase:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionVerdict:
-    """The result of evaluating one pod against every rule and rail.
+    """The result of evaluating one pod against every rule and safety check.
 
     `wanted` has one entry for each proposal that names the pod: the `Candidate` and its rank in that proposal.
     `proposed` is None if no rule proposes the pod but some rules could not be evaluated. `declined` holds the proposals
     in which a rule found a problem with the pod's node or workload, but refused to evict anything. With
-    `passes_rails`, a refusal comes from the later checks of the destination and the gain, which stop at the first.
+    `passes_checks`, a refusal comes from the later checks of the destination and the gain, which stop at the first.
     """
 
     proposed: bool | None
@@ -117,19 +117,19 @@ class EvictionVerdict:
     declined: tuple[Proposal, ...]
     refusals: tuple[Refusal, ...]
     destination: str | None
-    passes_rails: bool = False
+    passes_checks: bool = False
     no_surge: str | None = None  # why its replacement would not start first
     surge_drawback: str | None = None  # why a plain eviction is preferred, although it could surge
 
     @property
     def obstacles(self) -> frozenset[str]:
         """The names of all known obstacles to evicting the pod."""
-        rails = frozenset(refusal.rail for refusal in self.refusals)
-        return rails | {NOT_PROPOSED} if self.proposed is False else rails
+        checks = frozenset(refusal.check for refusal in self.refusals)
+        return checks | {NOT_PROPOSED} if self.proposed is False else checks
 
 
 def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
-    """Evaluate every rule and rail for a bound pod, as if it were the first candidate of a cycle."""
+    """Evaluate every rule and safety check for a bound pod, as if it were the first candidate of a cycle."""
     ranked = [(candidate, rank) for proposal in case.proposals for rank, candidate in enumerate(proposal.candidates, 1)]
     heating = case.context.heating if case.analysis is None else case.analysis.contention.heating
     context = replace(case.context, proposed=frozenset(candidate.pod.uid for candidate, _ in ranked), heating=heating)
@@ -140,16 +140,16 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     ref = context.ref(candidate)
     destination = None
     refusals = _without_futile_advice(tuple(_refusals(case, context, candidate)), candidate, context)
-    passes_rails = not refusals
+    passes_checks = not refusals
     overload = next((proposal.overload for proposal in case.proposals if candidate in proposal.candidates), None)
-    if passes_rails and case.standings is not None:
+    if passes_checks and case.standings is not None:
         alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
-        troubled = context.troubled if case.analysis is None else case.analysis.contention.troubled
-        (outcome,) = choose([alone], context, case.standings, troubled)
+        recovering = context.recovering if case.analysis is None else case.analysis.contention.recovering
+        (outcome,) = choose([alone], context, case.standings, recovering)
         refusals = tuple(refusal for _, refusal in outcome.refused)
         destination = None if outcome.victim is None else outcome.victim.destination
-    elif passes_rails and overload is not None:
-        check = partial(_by_rails, case, context)
+    elif passes_checks and overload is not None:
+        check = partial(_by_checks, case, context)
         answer = check_relief(
             Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
         )
@@ -167,26 +167,26 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         declined=() if wanted else tuple(proposal for proposal in near if proposal.refusal is not None),
         refusals=refusals,
         destination=destination,
-        passes_rails=passes_rails,
+        passes_checks=passes_checks,
         no_surge=obstacle.message if obstacle else None,
         surge_drawback=None if obstacle else why_evict_instead(candidate, context),
     )
 
 
 def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
-    """Yield the refusals of all rails, skipping rails whose input data was not read."""
+    """Yield the refusals of all safety checks, skipping safety checks whose input data was not read."""
     unknown = candidate.pod.uid in case.siblings_unknown
     known = Reads.OTHER if context.ref(candidate) is None else Reads.WORKLOAD if unknown else Reads.SIBLINGS
     moot = None if candidate.pod.uid in context.proposed else JUST_MISPLACED  # no rule finds it misplaced
-    rails = (rail for rail in rails_for(candidate) if rail.reads <= known and rail.name != moot)
-    protections = find_protections(candidate, context, rails, surge_first=True)
+    checks = (check for check in checks_for(candidate) if check.reads <= known and check.name != moot)
+    protections = find_protections(candidate, context, checks, surge_first=True)
     refusals = (protection.refusal for protection in protections if protection.hold)
     return (refusal for refusal in refusals if not (unknown and _waits_for_siblings(refusal)))
 
 
 def _waits_for_siblings(refusal: Refusal) -> bool:
     """Replicas that were not read look unavailable, which would seem to delay a surge."""
-    return refusal.rail == EVICTS_FIRST and refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY
+    return refusal.check == EVICTS_FIRST and refusal.no_surge is not None and refusal.no_surge.kind is ObstacleKind.BUSY
 
 
 def _without_futile_advice(
@@ -194,14 +194,14 @@ def _without_futile_advice(
 ) -> tuple[Refusal, ...]:
     """The opt-in that `evicts-first` names frees no single replica, since `ready-floor` keeps that too."""
     workload = context.workload(candidate)
-    if workload is None or not is_single(workload) or all(refusal.rail != READY_FLOOR for refusal in refusals):
+    if workload is None or not is_single(workload) or all(refusal.check != READY_FLOOR for refusal in refusals):
         return refusals
     plain = check_evicts_first(candidate, context)
-    return tuple(plain if plain and refusal.rail == plain.rail else refusal for refusal in refusals)
+    return tuple(plain if plain and refusal.check == plain.check else refusal for refusal in refusals)
 
 
-def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
-    """Check another pod on the same node against the rails, without searching for a destination.
+def _by_checks(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
+    """Check another pod on the same node against the safety checks, without searching for a destination.
 
     If the pod's workload was not read, only veto annotations are checked.
     """
@@ -224,14 +224,15 @@ def unproposed_candidate(case: EvictionCase, uid: str) -> Candidate:
 
 
 def lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
-    """Return the refusals of a bound pod's move that waiting would not lift, in the order of the rails."""
-    rails = _MAY_LAST if context.section == "eviction" else _MAY_LAST_IN_PLANS
+    """Return the refusals of a bound pod's move that waiting would not lift, in the order of the safety checks."""
+    checks = _MAY_LAST if context.section == "eviction" else _MAY_LAST_IN_PLANS
     candidate = typical_candidate(pod, context)
     # Whether a limit only sets the pace is quicker to tell than whether it is used up.
     asked = (
-        rail
-        for rail in rails
-        if rail.duration is not RefusalDuration.PACE or rail.duration_for(candidate, context) is RefusalDuration.LASTING
+        check
+        for check in checks
+        if check.duration is not RefusalDuration.PACE
+        or check.duration_for(candidate, context) is RefusalDuration.LASTING
     )
     found = find_protections(candidate, context, asked, surge_first=True)
     return (

@@ -13,8 +13,8 @@ from policies.consolidation.immovable import goes_with_node
 from policies.feasibility.node_filters import matches_node_affinity, tolerated
 from policies.rules.analysis import SignalAnalysis
 from policies.rules.load.throttling import describe_throttling, measures_cores, newest_cores
-from policies.rules.slo.cpu_wait import cpu_wait, waits_for_cpu
-from policies.rules.slo.replicas import Replica, replicas_by_service
+from policies.rules.objectives.cpu_wait import cpu_wait, waits_for_cpu
+from policies.rules.objectives.replicas import Replica, replicas_by_service
 from policies.scope import kind_of
 from policies.values.cluster import Cluster
 from policies.values.formatting import format_quantity, format_share

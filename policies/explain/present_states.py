@@ -12,13 +12,13 @@ import numpy as np
 
 from policies.explain.higher_request import advise_request
 from policies.explain.situation import OpenMiss
+from policies.objectives.evaluation import soft_limit
+from policies.objectives.slack import IndicatorSamples, evaluate_soft_limit
 from policies.rules.analysis import SignalAnalysis, examines_misses_in
-from policies.rules.slo.declared import declared_objectives
-from policies.rules.slo.learning import describe_slowest
-from policies.rules.slo.replicas import Replica, replicas_by_service, without_cold_misses
-from policies.rules.slo.workload_kinds import kinds_of
-from policies.slo.evaluation import soft_limit
-from policies.slo.slack import IndicatorSamples, evaluate_soft_limit
+from policies.rules.objectives.declared import declared_objectives
+from policies.rules.objectives.learning import describe_slowest
+from policies.rules.objectives.replicas import Replica, replicas_by_service, without_cold_misses
+from policies.rules.objectives.workload_kinds import kinds_of
 from policies.values.tolerances import Service, Tolerances
 
 _MOST_MISSES: Final = 50  # arbitrary; it keeps the report small

@@ -6,7 +6,7 @@ from typing import Final
 
 from policies.model.policy import Policy
 from policies.model.rules.objectives import ObjectivesRule
-from policies.rules.slo import soft_slo
+from policies.rules.objectives import soft_slo
 
 _NAMES: Final = re.compile(r"[-\w]+/[-\w]+(?:\.[-\w]+)*")
 

@@ -13,10 +13,10 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from policies.buoyancy.saturation import above
-from policies.eviction.rails.history import COOL_DOWN, JUST_MOVED, REFUSED_LATELY, RESTING
-from policies.eviction.rails.limits import LIMITS, WINDOW, frees_at, limit_usage
-from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration, Trait
-from policies.eviction.rails.workload import MIN_AGE
+from policies.eviction.checks.history import COOL_DOWN, JUST_MOVED, REFUSED_LATELY, RESTING
+from policies.eviction.checks.limits import LIMITS, WINDOW, frees_at, limit_usage
+from policies.eviction.checks.order import CHECK_NAMED, RefusalDuration, Trait
+from policies.eviction.checks.workload import MIN_AGE
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_HEADROOM, NO_USEFUL_MOVE
 from policies.eviction.verdict.moved_in_vain import MOVED_IN_VAIN
 from policies.explain.service_names import objective_rules, service_in
@@ -24,9 +24,9 @@ from policies.explain.situation import BlockedMove, Situation
 from policies.model.policy import Policy, memory_rules, rate_window
 from policies.model.rules.load import SOFT_SLO
 from policies.model.signals import DEFAULT_RATE_WINDOW
-from policies.plans.unheld import why_out_of_reach
+from policies.plans.unreserved import why_out_of_reach
 from policies.rules.load.expected_overload import CLUSTER_OVERLOADED
-from policies.rules.load.overloaded_nodes import NO_HISTORY
+from policies.rules.load.saturated_nodes import NO_HISTORY
 from policies.scope import PodScope
 from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.formatting import format_duration, format_resource, format_share, shorten
@@ -134,7 +134,7 @@ def list_cluster_waits(
     stuck = (
         pod for pod in pods if pod.unschedulable_since is not None or situation.now - pod.created_at >= _FIRST_ATTEMPT
     )
-    services = [*situation.tolerances.services, *_slo_misses(situation)]
+    services = [*situation.tolerances.services, *_objective_misses(situation)]
     waits = list_waits(situation, loads=loads, services=services, pods=_pending(stuck)[:MOST_SUBJECTS])
     # Without metrics no node looks overloaded. An empty list would then read as "all is well".
     if situation.policy.signals.resources and _lacks_data(situation) and not is_measured:
@@ -296,7 +296,7 @@ def _describe_block(block: BlockedMove) -> str:
 def _block_order(block: BlockedMove) -> tuple[bool, bool, RefusalDuration, float]:
     """Put the block first that ends soonest, and last those of pods that nobody expects to move."""
     is_rate_limit = block.check == LIMITS and block.until is not None
-    check = RAIL_NAMED.get(block.check)
+    check = CHECK_NAMED.get(block.check)
     if check is None:  # the pod itself may move, but it has no destination
         return not is_rate_limit, False, RefusalDuration.BRIEF, block.until or 0.0
     return not is_rate_limit, Trait.PART_OF_NODE in check.traits, check.duration, block.until or 0.0
@@ -550,7 +550,7 @@ def _until_search(situation: Situation, seconds: float) -> float:
     return seconds + pause - since_look if slack < since_look < pause else seconds
 
 
-def _slo_misses(situation: Situation) -> dict[str, tuple[list[EvictionRecord], list[BlockedMove]]]:
+def _objective_misses(situation: Situation) -> dict[str, tuple[list[EvictionRecord], list[BlockedMove]]]:
     """Return the recent and the blocked moves for `slos`, by workload.
 
     Under a policy that learns nothing about services, the report lists none. A miss then shows only in these moves.
@@ -570,7 +570,7 @@ def _slo_misses(situation: Situation) -> dict[str, tuple[list[EvictionRecord], l
 
 
 def _slo_lines(situation: Situation, names: Container[str]) -> Iterator[_Wait]:
-    for name, (records, blocked) in sorted(_slo_misses(situation).items()):
+    for name, (records, blocked) in sorted(_objective_misses(situation).items()):
         is_open = blocked or _under_way(records) or _would_move(situation, records)
         if is_open and name in names and (following := _next_move(situation, records, blocked)):
             yield _line("objective", name, f"{name} missed its objective", following)

@@ -1,6 +1,6 @@
 """Finds the smallest changes that would alter the verdict on a pod's eviction.
 
-The effect of a change is not predicted. Each change is applied to a copy of the inputs, and the rules and rails are
+The effect of a change is not predicted. Each change is applied to a copy of the inputs, and the rules and checks are
 evaluated again.
 """
 
@@ -13,10 +13,10 @@ from typing import Any, Final
 
 from pydantic.alias_generators import to_snake
 
-from policies.eviction.rails.failed_starts import check_failed_replacement
-from policies.eviction.rails.limits import evictions_in_window, kept_places, sized_limit
-from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
-from policies.eviction.rails.storage import kept_volumes
+from policies.eviction.checks.failed_starts import check_failed_replacement
+from policies.eviction.checks.limits import evictions_in_window, kept_places, sized_limit
+from policies.eviction.checks.pod import VETO_KEYS, check_vetoes
+from policies.eviction.checks.storage import kept_volumes
 from policies.eviction.remedies import with_namespaces_opted_in
 from policies.explain.evaluation import (
     NOT_PROPOSED,
@@ -132,8 +132,8 @@ def _removed(before: EvictionVerdict, after: EvictionVerdict) -> frozenset[str]:
     gone = before.obstacles - after.obstacles
     if not after.proposed:  # it may only have become unknown
         gone -= {NOT_PROPOSED}
-    if before.passes_rails and after.refusals:  # any other refusal can hide that of a later check
-        gone -= {refusal.rail for refusal in before.refusals}
+    if before.passes_checks and after.refusals:  # any other refusal can hide that of a later check
+        gone -= {refusal.check for refusal in before.refusals}
     return gone
 
 

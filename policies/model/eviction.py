@@ -204,7 +204,7 @@ class DeschedulerAnnotations(Section):
     )
 
     def release(self, annotations: Mapping[str, str]) -> bool:
-        """Return whether a pod with these annotations is exempt from the three rails."""
+        """Return whether a pod with these annotations is exempt from the three safety checks."""
         return self.evict_lifts_rails and annotations.get(EVICT) == "true"
 
 

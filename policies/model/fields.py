@@ -101,7 +101,7 @@ def _share(value: object, info: ValidationInfo) -> float:
 
 
 def objective(value: object) -> float:
-    """Parse an SLO target, written as a number in the indicator's unit or as a duration (converted to seconds)."""
+    """Parse an objective's target: a number in the indicator's unit, or a duration, which becomes seconds."""
     if isinstance(value, int | float) and not isinstance(value, bool):
         return float(value)
     try:

@@ -33,7 +33,7 @@ _LINE: Final = re.compile(
 )
 
 
-class LatencyGoal(NamedTuple):
+class LatencyObjective(NamedTuple):
     """A percentile of a pod's latency with its limit in seconds. `sensitive` has neither, so both are 0."""
 
     percentile: float = 0.0
@@ -54,17 +54,17 @@ class LatencyGoal(NamedTuple):
         return f"p{self.percentile:g} <= {self.at_most * 1000:.10g}ms" if self.percentile else _SENSITIVE
 
 
-INDICATORS: Final = tuple(LatencyGoal(percentile).indicator for percentile in (0.0, *_PERCENTILES))
+INDICATORS: Final = tuple(LatencyObjective(percentile).indicator for percentile in (0.0, *_PERCENTILES))
 
 
 @lru_cache(maxsize=1024)
-def parse_goal(line: str) -> LatencyGoal:
+def parse_objective(line: str) -> LatencyObjective:
     """Parse a line such as `p99 <= 250ms`. Only two numbers come out, so that no text of it can reach a query."""
     if len(line := line.strip()) > _LONGEST_LINE:  # quoting an annotation of 256 KiB can take seconds
         raise ValueError(f"expected one objective such as 'p99 <= 250ms', got {len(line):,} characters")
     text = line.strip("\"'“”").strip().lower()
     if text == _SENSITIVE:
-        return LatencyGoal()
+        return LatencyObjective()
     found = _LINE.fullmatch(text)
     if found is None:
         raise ValueError(f"expected one objective such as 'p99 <= 250ms', or '{_SENSITIVE}', got {shown(line)}")
@@ -78,11 +78,11 @@ def parse_goal(line: str) -> LatencyGoal:
     at_most = round(float(found["amount"]) * _UNITS[found["unit"]], 9)
     if not _BOUNDS[0] <= at_most <= _BOUNDS[1]:
         raise ValueError(f"expected a latency above 0 and up to an hour, got {shown(line)}")
-    return LatencyGoal(percentile, at_most)
+    return LatencyObjective(percentile, at_most)
 
 
 _LABEL: Final = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
-_Line = Annotated[str, AfterValidator(lambda line: str(parse_goal(line)))]
+_Line = Annotated[str, AfterValidator(lambda line: str(parse_objective(line)))]
 _NamespaceOrAll = Annotated[
     str, AfterValidator(Matching(rf"\*|{_LABEL}", "namespace", 'the name of a namespace, or "*"', longest=63))
 ]

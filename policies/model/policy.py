@@ -131,8 +131,8 @@ class Policy(Section):
     def history_span(self) -> float:
         """Return how many seconds of history the range query must cover (buoyancy design, section 4a).
 
-        This is the sum of twice the longest SLO window, the longest debounce, and ten minutes for the hysteresis. Those
-        also hold two ranges of an objective in one line, and grow to the longest range of an SLO.
+        This is the sum of twice the longest objective window, the longest debounce, and ten minutes for the hysteresis.
+        Those also hold two ranges of an objective in one line, and grow to the longest range of an objective.
         """
         window = max([slo.window for slo in self.slos], default=0.0)
         usual = 2 * window + self.debounce + _HYSTERESIS_LOOKBACK
@@ -210,7 +210,7 @@ class Policy(Section):
         return self.model_copy(update={"signals": signals})
 
     def evidence_range(self, slo: Slo) -> float | None:
-        """Return how many seconds apart two misses of an SLO must be to share no request; None if one miss may do.
+        """Return how many seconds apart two misses must be to share no request; None if one miss may do.
 
         One does where the average decides alone, as in the paper, and for a query without a range unless the policy
         learns from it.
@@ -314,7 +314,7 @@ class Policy(Section):
         return not self.own_limits_of(name) or (name not in _PLANS_WITH_OWN_LIMITS and bool(tightened([limit])))
 
     def conflicts(self) -> Iterator[Remark]:
-        """Reject ambiguous names, SLOs that cannot be measured, and ranges too long for Prometheus."""
+        """Reject ambiguous names, objectives that cannot be measured, and ranges too long for Prometheus."""
         yield from name_conflicts(self.rules)
         yield from enforcing.conflicts(self)
         yield from self._packed_and_evened_out()

@@ -72,13 +72,13 @@ _WITHOUT_PATCHING: Final = (
     "delete this line; to withhold the permission to patch pods, set policy.eviction.surge.enabled and drains.enabled "
     "to false"
 )
-_WITH_EXTENDED_FENCE: Final = (
+_WITH_ADMISSION_POLICY: Final = (
     "delete this line, which grants the ClusterRole bayplan-surge-extended and may turn drains on; set drains.enabled "
     "to false to keep drains off, and policy.eviction.surge.enabled too to withhold the permission to patch pods"
 )
 REMOVED_CHART_VALUES: Final = (
     RemovedKey("surge.enabled", ({"surge.enabled": (None, True)},), _WITHOUT_PATCHING),
-    RemovedKey("surge.fence", ({"surge.fence": (None, "", "extended")},), _WITH_EXTENDED_FENCE),
+    RemovedKey("surge.fence", ({"surge.fence": (None, "", "extended")},), _WITH_ADMISSION_POLICY),
     RemovedKey("valuesVersion", ({},), "delete this line"),
 )
 

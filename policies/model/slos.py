@@ -110,6 +110,6 @@ class Slo(Section):
             )
 
     def warnings(self) -> Iterator[Remark]:
-        """Warn about an SLO without an age query, which can never cause an eviction."""
+        """Warn about an objective without an age query, which can never cause an eviction."""
         if self.age is None:
             yield Remark(at=(), message="has no age query: no pod is ever evicted for this objective")

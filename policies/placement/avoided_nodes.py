@@ -14,8 +14,8 @@ from typing import Final
 
 import numpy as np
 
+from policies.buoyancy.latency_curve import observed_limit
 from policies.buoyancy.saturation import amount
-from policies.buoyancy.slo_latency_curve import observed_limit
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
 from policies.feasibility.occupancy import Codes, Mask, Occupancy
@@ -116,7 +116,7 @@ def _avoidance(
     allowed = nodes_that_could_help(pod, occupancy)
     at_risk = allowed & (suspects | (use > service.limit) | (places < 1))
     # The pods that stay away must not be pushed to an overloaded node instead.
-    overloaded = allowed & rows.named(context.troubled)
+    overloaded = allowed & rows.named(context.recovering)
     choices = _preferred(pod, occupancy, among=allowed & ~overloaded & (with_room(pod, occupancy) | (siblings > 0)))
     usable = choices & ~at_risk & (places >= 1)
     if not at_risk.any() or not usable.any():

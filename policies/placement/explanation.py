@@ -64,9 +64,9 @@ def _changed_views(
         yield "buoyancy.maxHold expires", replace(view, hold_over=True)
     low = dict(view.ratings.below)
     threshold = view.buoyancy.filter_below
-    congested = [name for name in decision.refused.get(Reason.BUOYANCY, ()) if name in low]
-    if congested:
-        best = max(congested, key=low.__getitem__)
+    overloaded = [name for name in decision.refused.get(Reason.BUOYANCY, ()) if name in low]
+    if overloaded:
+        best = max(overloaded, key=low.__getitem__)
         recovered = replace(view.ratings, below={name: low[name] for name in low if name != best})
         rise = f"from {format_share(low[best])} to {format_share(threshold)}"
         yield f"the spare capacity of {best} rises {rise}", replace(view, ratings=recovered)
@@ -116,7 +116,7 @@ def _siblings(pod: Pod, *, context: EvictionContext) -> Siblings:
 
 
 def _gathering(pod: Pod, context: EvictionContext) -> Gathering | None:
-    from policies.placement.pinned_nodes import PinnedNodes  # noqa: PLC0415  # it imports every rail
+    from policies.placement.pinned_nodes import PinnedNodes  # noqa: PLC0415  # it imports every safety check
 
     others = (other for other in context.cluster.pods.values() if other.uid != pod.uid)
     return PinnedNodes(context.policy, context.own_namespace, context.cluster.nodes.values(), others).gathering(pod)
@@ -167,7 +167,7 @@ def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing
 def _immovable(pod: Pod, passed: Collection[str], view: PlacementView) -> Mapping[str, Any]:
     if view.gathering is None or view.scope.exemption(pod) is not None:
         return {}
-    return {"immovable": {"rail": view.gathering.rail, "pinnedNode": pinned_node_for(pod, passed, view)}}
+    return {"immovable": {"rail": view.gathering.check, "pinnedNode": pinned_node_for(pod, passed, view)}}
 
 
 def _packed(pod: Pod, passed: Collection[str], view: PlacementView) -> Mapping[str, Any]:
@@ -207,7 +207,7 @@ def describe_nodes(
 def describe_standings(
     nodes: Mapping[str, Node], standings: Mapping[str, NodeStanding], *, left_out: Mapping[str, str], below: float
 ) -> list[dict[str, Any]]:
-    """Describe each node by its standing alone. It is congested with a buoyancy under `below`."""
+    """Describe each node by its standing alone. It is overloaded with a buoyancy under `below`."""
     ratings = _rate([name for name in standings if name not in left_out], standings.get, below)
     return describe_nodes(nodes, replace(ratings, left_out=left_out), standings.get)
 

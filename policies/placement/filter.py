@@ -7,7 +7,7 @@
 3. If no plan places the pod, its nominated node passes in any case.
 4. The other nodes go through the checks. Each check sees only the nodes that have passed so far.
 
-`CHECKS`, at the end of this file, gives the order of the checks and the reasons for it. A node is called congested if
+`CHECKS`, at the end of this file, gives the order of the checks and the reasons for it. A node is called overloaded if
 its buoyancy is below `filterBelow`. A replacement is the pod that a controller creates for one that Bayplan evicted.
 """
 
@@ -125,7 +125,7 @@ class Reason(StrEnum):
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
 # condition; a node name, number or time would cause a status patch per attempt, and each patch requeues the pod.
-# Cluster Autoscaler does not call extenders, so a refusal for congestion never adds a node, and its text says so.
+# Cluster Autoscaler does not call extenders, so a refusal for overload never adds a node, and its text says so.
 TEXTS: Final = {
     Reason.BUOYANCY: "node(s) had buoyancy below Bayplan's threshold (congested, which causes no scale-up)",
     Reason.STEERING: "node(s) had this workload evicted from them by Bayplan recently",
@@ -157,7 +157,7 @@ class PlacementView:
 
     scope: PodScope
     buoyancy: Buoyancy
-    # The nodes' scores. `ratings.below` holds the congested nodes.
+    # The nodes' scores. `ratings.below` holds the overloaded nodes.
     ratings: Ratings = field(default_factory=Ratings)
     # The nodes that the pod's workload was recently evicted from, each with the time of the latest eviction.
     steered: Mapping[str, float] = field(default_factory=dict)
@@ -192,8 +192,8 @@ class PlacementView:
     gathering: Gathering | None = None
     # This is set while new pods are packed.
     packing: Packing | None = None
-    # Whether the pod's expected load would congest a node.
-    congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
+    # Whether the pod's expected load would overload a node.
+    would_overload: Callable[[Pod, str], bool] = lambda _pod, _node: False
     nodes: Mapping[str, Node] = field(default_factory=dict)
     siblings_of: SiblingsOf = no_siblings
 
@@ -246,8 +246,8 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
     """Filter the nodes of one request; `names` must have no duplicates.
 
     To save time, a caller may pass only the `special_nodes` and one other uncongested node, with the size of the whole
-    request in `asked`. This is valid only if `most_refusals` allows refusing every congested node, and no spread
-    depends on one. The caller must then give the view no siblings, refuse the omitted nodes that are congested, and
+    request in `asked`. This is valid only if `most_refusals` allows refusing every overloaded node, and no spread
+    depends on one. The caller must then give the view no siblings, refuse the omitted nodes that are overloaded, and
     pass the other omitted nodes.
     """
     if view.kept_unbound:
@@ -296,7 +296,7 @@ def _set_aside(nominated: str | None, left: dict[str, None]) -> bool:
 
 
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
-    """Return the nodes whose verdict for a pod depends on more than congestion; None if that may be any node."""
+    """Return the nodes whose verdict for a pod depends on more than overload; None if that may be any node."""
     plan = view.plan
     if view.kept_unbound:
         return None
@@ -324,7 +324,7 @@ def check_destination(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> t
     """Refuse every node except the one that the plan chose for the pod.
 
     If that node is not offered, the pod need not wait for it, unless kube-scheduler's sampling has merely skipped it.
-    A replacement still stays off the nodes where it would undo its move and, until `maxHold`, those it would congest.
+    A replacement still stays off the nodes where it would undo its move and, until `maxHold`, those it would overload.
     """
     plan = view.plan
     if plan is None or not plan.planned:
@@ -344,7 +344,7 @@ def check_destination(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> t
     # The pod may go elsewhere. But a replacement must not use its source, a closed node or an unchecked platform.
     forbidden = set(plan.no_way_back(nodes.left))
     minds_load = plan.is_replacement and not view.hold_over
-    refused = [name for name in nodes.left if name in forbidden or (minds_load and view.congests(pod, name))]
+    refused = [name for name in nodes.left if name in forbidden or (minds_load and view.would_overload(pod, name))]
     return Reason.PLANNED, refused
 
 
@@ -432,7 +432,7 @@ def check_conditions(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> t
     return Reason.CONDITION, [name for name in sorted(sick) if name in nodes.left]
 
 
-def check_congestion(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_overload(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse nodes with buoyancy below `filterBelow`, lowest first, up to `maxRefusedNodes`.
 
     If nodes are ranked by risk, one below 100% CPU passes where the pod's workload needs it to stay spread.
@@ -440,18 +440,18 @@ def check_congestion(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tu
     below = view.ratings.below
     # Either collection may hold thousands of nodes, so we walk through the smaller one.
     if len(nodes.left) < len(below):
-        congested = [*filter(below.__contains__, nodes.left)]
+        overloaded = [*filter(below.__contains__, nodes.left)]
     else:
-        congested = [*filter(nodes.left.__contains__, tuple(below))]  # a copy, because other threads change `below`
+        overloaded = [*filter(nodes.left.__contains__, tuple(below))]  # a copy, because other threads change `below`
     limit = _refusal_limit(nodes, view)
-    if len(congested) > limit:
+    if len(overloaded) > limit:
         # Sort by name first, so that ties do not depend on the order in which kube-scheduler sends nodes.
-        congested = sorted(sorted(congested), key=lambda name: below.get(name, 0.0))[:limit]
-    return Reason.BUOYANCY, _keeping_spread(pod, congested, nodes, view)
+        overloaded = sorted(sorted(overloaded), key=lambda name: below.get(name, 0.0))[:limit]
+    return Reason.BUOYANCY, _keeping_spread(pod, overloaded, nodes, view)
 
 
 def _keeping_spread(pod: Pod, refused: list[str], nodes: CandidateNodes, view: PlacementView) -> list[str]:
-    """Return the congested nodes that can be refused without costing the pod's workload its spread."""
+    """Return the overloaded nodes that can be refused without costing the pod's workload its spread."""
     ranking = view.ratings.ranking
     # A move has chosen its node with the spread in mind, and a pod that is left no node waits.
     is_moved = view.reserved.own is not None or view.planned
@@ -466,7 +466,7 @@ def _keeping_spread(pod: Pod, refused: list[str], nodes: CandidateNodes, view: P
 
 
 def _refusal_limit(nodes: CandidateNodes, view: PlacementView) -> int:
-    """Return how many nodes may be refused for congestion."""
+    """Return how many nodes may be refused for overload."""
     if view.plan is not None and view.plan.is_replacement and not view.hold_over:
         return len(nodes.left)  # the pod can wait, because its planned node is about to have room
     share = view.buoyancy.max_refused_nodes
@@ -483,7 +483,7 @@ def most_refusals(asked: int, *, share: float) -> int:
 
 
 def may_empty(*, share: float, hold_over: bool) -> bool:
-    """Return whether the filter may refuse the last remaining node for congestion.
+    """Return whether the filter may refuse the last remaining node for overload.
 
     This requires `maxRefusedNodes: 100%`, and lasts only until the pod has waited for `maxHold`.
     """
@@ -578,12 +578,12 @@ _PLACEHOLDER_CHECKS: Final = (check_placeholders,)
 _PLATFORM_CHECKS: Final = (_check_platform,)
 # A replacement that returns to its old node makes the eviction useless, so that is ruled out first. Its topology spread
 # is its owner's rule, and so wins over our wish for a measured node. Both win over the load, which may soon change.
-# `check_left_out` gives way if only congested nodes would remain.
+# `check_left_out` gives way if only overloaded nodes would remain.
 _STEERING_CHECKS: Final = (check_steering, check_surge, check_left_out)
-# Only `maxRefusedNodes` may be refused for congestion. Nodes with a bad condition go first, and use up none of those.
-# That check also gives way if only congested nodes would remain.
-_LOAD_CHECKS: Final = (check_conditions, check_congestion)
-# Room is kept for pods that may never come. That must not push a pod onto a congested node, so this follows the load.
+# Only `maxRefusedNodes` may be refused for overload. Nodes with a bad condition go first, and use up none of those.
+# That check also gives way if only overloaded nodes would remain.
+_LOAD_CHECKS: Final = (check_conditions, check_overload)
+# Room is kept for pods that may never come. That must not push a pod onto an overloaded node, so this follows the load.
 _KEPT_ROOM_CHECKS: Final = (check_kept_room,)
 # The first of these leaves a single node, so it must choose among those that all checks above accept. The second is the
 # weakest wish: it only keeps a pod off the nodes that wait for another pod's replacement.

@@ -16,7 +16,7 @@ from policies.buoyancy.node_scores import HIGHEST_SCORE
 from policies.buoyancy.ranking import Ratings
 from policies.values.pods import Pod
 
-# The other nodes score 1, or 0 if they are congested. The lead is then that of the best node over the worst by load:
+# The other nodes score 1, or 0 if they are overloaded. The lead is then that of the best node over the worst by load:
 # more than kube-scheduler gives an empty node, and less than it gives a preferred affinity.
 CHOSEN_SCORE: Final = HIGHEST_SCORE + 1
 _AMPLE_SCORE: Final = 3  # a buoyancy above 0.5, because no move can relieve a node of such pods
@@ -31,7 +31,7 @@ class Gathering:
     `replicas` counts the pods of the same workload by node. `measured` means that the policy has signals.
     """
 
-    rail: str
+    check: str
     pinned: Mapping[str, int]
     zones: Mapping[str, str]
     replicas: Mapping[str, int]

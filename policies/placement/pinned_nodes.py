@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 from policies.consolidation.immovable import ImmovablePods
 from policies.consolidation.nodes import may_attract_pods, why_never_emptied
-from policies.eviction.rails.pod import JOB
+from policies.eviction.checks.pod import JOB
 from policies.feasibility.preferences import ZONE
 from policies.model.policy import Policy
 from policies.placement.immovable_pods import Gathering
@@ -69,18 +69,18 @@ class PinnedNodes:
 
         `expected_on` has a node for each of its replicas that is about to be bound.
         """
-        if (rail := self._immovable.rail_of(pod)) is None:
+        if (check := self._immovable.check_of(pod)) is None:
             return None
         replicas = self._replicas.get(workload_of(pod), {}).copy()
         for node in expected_on:
             replicas[node] = replicas.get(node, 0) + 1
         measured = self.policy.signals.source != "none" and bool(self.policy.signals.resources)
-        return Gathering(rail=rail, pinned=self.weights, zones=self._zones, replicas=replicas, measured=measured)
+        return Gathering(check=check, pinned=self.weights, zones=self._zones, replicas=replicas, measured=measured)
 
     def _pin_of(self, pod: Pod) -> _Pin | None:
-        if pod.node is None or pod.terminating or (rail := self._immovable.rail_of(pod)) is None:
+        if pod.node is None or pod.terminating or (check := self._immovable.check_of(pod)) is None:
             return None
-        return _Pin(pod.node, workload_of(pod), int(rail != JOB))
+        return _Pin(pod.node, workload_of(pod), int(check != JOB))
 
     def _weight_of(self, node: Node) -> int | None:
         """Return how much a node is pinned without any pod, or None if no pod may be sent there."""

@@ -197,7 +197,7 @@ def _fewest_pdb_violations(options: Sequence[PreemptionOption]) -> list[Preempti
 
 
 def _weighed(group: Sequence[PreemptionOption], scales: _GainScorer) -> dict[str, float | None]:
-    """Return the buoyancy that each node in a group would gain, or None for a node that would stay congested.
+    """Return the buoyancy that each node in a group would gain, or None for a node that would stay overloaded.
 
     The nodes are evaluated in order of their highest possible gain, until none of the rest can win. Nodes without
     victims are always evaluated.

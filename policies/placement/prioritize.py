@@ -70,17 +70,19 @@ def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Rati
     def find_spread() -> Spread:
         return spread_among(pod, siblings_to_avoid(pod, siblings_of), ranking, rows)
 
-    return ranking.scores(pod, rows, find_spread=find_spread, filtered_out=lacks_congested_node(rows, ranking, ratings))
+    return ranking.scores(
+        pod, rows, find_spread=find_spread, filtered_out=lacks_overloaded_node(rows, ranking, ratings)
+    )
 
 
-def lacks_congested_node(rows: Counts, ranking: RiskRanking, ratings: Ratings) -> bool:
-    """Return whether some congested node is no candidate, so that the filter may have refused it."""
-    return bool(ratings.below) and ranking.count_congested(rows) < len(ratings.below)
+def lacks_overloaded_node(rows: Counts, ranking: RiskRanking, ratings: Ratings) -> bool:
+    """Return whether some overloaded node is no candidate, so that the filter may have refused it."""
+    return bool(ratings.below) and ranking.count_overloaded(rows) < len(ratings.below)
 
 
 def _scores_favouring(chosen: str, names: Collection[str], ratings: Ratings) -> list[int]:
     """Give the chosen node the best score."""
-    # kube-scheduler may still prefer another node. The others get 1, or 0 if congested, so that it avoids those.
+    # kube-scheduler may still prefer another node. The others get 1, or 0 if overloaded, so that it avoids those.
     return [CHOSEN_SCORE if name == chosen else int(name not in ratings.below) for name in names]
 
 

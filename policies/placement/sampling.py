@@ -67,7 +67,7 @@ def missed_node(pod: Pod, sample: Collection[str], view: PlacementView, *, skip:
 def nodes_judged(view: PlacementView, sample_size: int = SAMPLE_SIZE) -> int:
     """Return the number of nodes that `maxRefusedNodes` is a share of, for a sample.
 
-    Nodes of one pool are neighbours in kube-scheduler's list, so a sample may be far more congested than the cluster.
+    Nodes of one pool are neighbours in kube-scheduler's list, so a sample may be far more overloaded than the cluster.
     """
     within = len(view.ratings.below) <= most_refusals(len(view.nodes), share=view.buoyancy.max_refused_nodes)
     return len(view.nodes) if within else sample_size

@@ -9,10 +9,10 @@ import numpy as np
 from policies.buoyancy.assumed_load import LoadEstimator, requested_by_workload
 from policies.buoyancy.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUse
 from policies.buoyancy.node_scores import NodeSlacks, score_nodes
+from policies.buoyancy.objective_cost import placement_tolerances
 from policies.buoyancy.ranking import RiskRanking
 from policies.buoyancy.resource_mix import find_mixes
 from policies.buoyancy.saturation import Saturation
-from policies.buoyancy.slo_cost import placement_tolerances
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.scope import service_of, workload_of

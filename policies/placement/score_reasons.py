@@ -10,7 +10,7 @@ from policies.buoyancy.node_scores import HIGHEST_SCORE
 from policies.buoyancy.ranking import RiskRanking
 from policies.buoyancy.risk_scores import Danger, scores_by_risk
 from policies.placement.filter import PlacementView
-from policies.placement.prioritize import lacks_congested_node
+from policies.placement.prioritize import lacks_overloaded_node
 from policies.placement.siblings import siblings_to_avoid, spread_among
 from policies.values.pods import Pod
 
@@ -30,7 +30,7 @@ def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[
     rows = ranking.rows_of(names)
     risks = ranking.risks(pod, rows)
     spread = spread_among(pod, siblings_to_avoid(pod, view.siblings_of), ranking, rows)
-    scores = scores_by_risk(risks, lambda: spread, filtered_out=lacks_congested_node(rows, ranking, view.ratings))
+    scores = scores_by_risk(risks, lambda: spread, filtered_out=lacks_overloaded_node(rows, ranking, view.ratings))
     best = int(scores.argmax())
 
     def reason_at(at: int) -> str:

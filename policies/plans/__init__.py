@@ -13,5 +13,5 @@ package, and pass in the cluster's state and the time. Read `reservations.py` fi
 * `targets.py` puts each move before the verdict, and `validation.py` checks a plan against fresh state.
 * `pod_view.py` says what the active plan means for one pod, and `progress.py` when the plan is complete.
 * `beside_moves.py` says what single moves must leave alone while a plan runs.
-* `unheld.py`, `competing_pods.py` and `keepers.py` deal with pods whose room no extender reserves.
+* `unreserved.py`, `competing_pods.py` and `keepers.py` deal with pods whose room no extender reserves.
 """

@@ -11,17 +11,17 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any, Final
 
-from policies.eviction.context import EvictionContext
-from policies.eviction.rails import history, max_in_flight
-from policies.eviction.rails.checkpoints import (
+from policies.eviction.checks import history, max_in_flight
+from policies.eviction.checks.checkpoints import (
     job_obstacles,
     job_of,
     moves_as_job,
     moves_with_siblings,
     with_willing_jobs,
 )
-from policies.eviction.rails.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
-from policies.eviction.rails.order import longest_grace, under_plan
+from policies.eviction.checks.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
+from policies.eviction.checks.order import longest_grace, under_plan
+from policies.eviction.context import EvictionContext
 from policies.model.eviction import Eviction, Limit, tightened
 from policies.model.fields import duration_text
 from policies.model.plan import MOST_ENTRIES, PlanEviction
@@ -136,7 +136,7 @@ class _BarrierFinder:
 
     @property
     def victims(self) -> tuple[Candidate, ...]:
-        """The pods the plan evicts, as candidates for the rails."""
+        """The pods the plan evicts, as candidates for the safety checks."""
         pods = self.context.cluster.pods
         return tuple(
             Candidate(

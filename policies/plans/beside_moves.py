@@ -4,10 +4,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 
+from policies.eviction.checks.limits import LIMITS
+from policies.eviction.checks.order import Trait, checks_with
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.rails.limits import LIMITS
-from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.destinations import destinations
 from policies.eviction.verdict.judging import judge
 from policies.plans.active_plan import PlanInForce
@@ -72,7 +72,7 @@ class PlanClaims:
         )
 
     def in_the_way_of(
-        self, outcomes: Iterable[Outcome], standings: Mapping[str, NodeStanding], troubled: Collection[str]
+        self, outcomes: Iterable[Outcome], standings: Mapping[str, NodeStanding], recovering: Collection[str]
     ) -> Candidate | None:
         """Return a pod for whose move the plan must end."""
         context = self._context
@@ -84,7 +84,7 @@ class PlanClaims:
         @cache
         def without_plan() -> ClusterForecast:
             records = context.view.records.without({record.name for record in surges})
-            return forecast_cluster(replace(context, records=records), standings, troubled)
+            return forecast_cluster(replace(context, records=records), standings, recovering)
 
         for outcome in (yielding for yielding in outcomes if self.yields_to(yielding.proposal.rule)):
             if (victim := outcome.victim) is not None:
@@ -92,12 +92,12 @@ class PlanClaims:
                     return victim.candidate
                 continue
             for candidate, refusal in outcome.refused:
-                at_limit = (refusal.rail, refusal.scope) == (LIMITS, Scope.NODE) and candidate.node in limited
+                at_limit = (refusal.check, refusal.scope) == (LIMITS, Scope.NODE) and candidate.node in limited
                 if at_limit and isinstance(judge(candidate, without_plan()), Victim):
                     return candidate
-                behind = refusal.rail in rails_with(Trait.BEHIND_A_SURGE) and context.ref(candidate) in surging
+                behind = refusal.check in checks_with(Trait.BEHIND_A_SURGE) and context.ref(candidate) in surging
                 waits = behind and candidate.pod.detached is None and candidate.pod.ready
-                if waits and destinations(candidate, context, standings=standings, troubled=troubled).ranked:
+                if waits and destinations(candidate, context, standings=standings, recovering=recovering).ranked:
                     return candidate
         return None
 

@@ -5,15 +5,15 @@ from typing import Final
 
 import numpy as np
 
+from policies.eviction.checks.max_in_flight import is_paced_plan
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.max_in_flight import is_paced_plan
 from policies.feasibility.pod_filters import run_predicates
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Refusal
 from policies.values.plans import RULE
 from policies.values.pods import Pod
 
-_RAIL: Final = "room-coming"
+_CHECK: Final = "room-coming"
 """Terminating pods or a rollout are about to free the capacity that the Pending pod needs.
 
 What to do: Wait.
@@ -40,7 +40,7 @@ def left_to_coming_room(pending: Sequence[Pod], bound: Iterable[Pod], context: E
     rolling = {ref for ref in {refs.get(pod.uid) for pod in pending} if ref and _rollout_advances(ref, context)}
     for pod in pending:
         if refs.get(pod.uid) in rolling:
-            found[pod.uid] = Refusal(_RAIL, f"{pod}: its rollout is advancing, and frees the room of older pods")
+            found[pod.uid] = Refusal(_CHECK, f"{pod}: its rollout is advancing, and frees the room of older pods")
     return found
 
 
@@ -65,7 +65,7 @@ def _after_ending_pods(
         if (fits := run_predicates(pod, occupancy, among=freed).open).any():
             node = occupancy.rows.nodes[int(np.argmax(fits))].name
             occupancy.place(pod, node)
-            yield pod.uid, Refusal(_RAIL, f"{pod}: fits on {node} once the pods that are ending there have gone")
+            yield pod.uid, Refusal(_CHECK, f"{pod}: fits on {node} once the pods that are ending there have gone")
 
 
 def _rollout_advances(ref: WorkloadRef, context: EvictionContext) -> bool:

@@ -8,7 +8,7 @@ from policies.eviction.context import EvictionContext
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.plans.keepers import keepers_for
-from policies.plans.unheld import is_unheld, scope_of_waiting
+from policies.plans.unreserved import is_unreserved, scope_of_waiting
 from policies.scope import is_unbound
 from policies.values.evictions import Refusal, Scope
 from policies.values.indexer import select
@@ -71,7 +71,7 @@ def find_contests(plan: Plan, context: EvictionContext, *, before_keepers: bool 
         rivals = [
             pod
             for pod in waiting
-            if pod.priority > last.priority or is_unheld(pod, policy, scope)
+            if pod.priority > last.priority or is_unreserved(pod, policy, scope)
             if pod.priority >= last.priority or not preempts
             if not any(are_alike(pod, other) for other in placed)
             if not any(keeper.node == node and keeper.repels(pod) for keeper in keepers)

@@ -1,4 +1,4 @@
-"""Decides which nodes of an unheld plan get a keeper: a pod whose anti-affinity repels all but the wanted pods.
+"""Decides which nodes of an unreserved plan get a keeper: a pod whose anti-affinity repels all but the wanted pods.
 
 A keeper requests nothing. It lets in DaemonSets' pods, and those that share a label with the wanted pod, if possible
 its revision's hash. It has the wanted pod's priority, so a more important pod preempts it. There is none on a node

@@ -12,7 +12,7 @@ from policies.eviction.kept_room import KeptRoom, placeholder, suits
 from policies.feasibility.preferences import nodes_that_could_help
 from policies.model.fields import duration_text
 from policies.model.plan import DAY
-from policies.plans.unheld import scope_of_waiting
+from policies.plans.unreserved import scope_of_waiting
 from policies.values.cluster import WorkloadRef
 from policies.values.formatting import format_duration
 from policies.values.plans import KEEP_ROOM

@@ -12,11 +12,11 @@ from typing import Final
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.eviction.rails.history import cool_down_seconds
-from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.checks.history import cool_down_seconds
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.model.policy import Policy
 from policies.plans.progress import progress
-from policies.plans.unheld import back_off_key
+from policies.plans.unreserved import back_off_key
 from policies.values.cluster import Cluster, Node, Pdb
 from policies.values.plans import CONSOLIDATION, UNHELD, Plan, PlanPhase
 from policies.values.pods import Pod
@@ -68,7 +68,7 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
     streaks: dict[WorkloadOnNode, int] = {}
     ends: dict[WorkloadOnNode, float] = {}
     for plan in _oldest_first(plans):
-        pending = _unheld_pods(plan)
+        pending = _unreserved_pods(plan)
         tied = {entry.target for entry in plan.entries if entry.tie}  # no other node will do, and VPA waits 5 minutes
         for pair in disruption_pairs(plan):
             if plan.phase is PlanPhase.COMPLETED:
@@ -91,10 +91,10 @@ def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
     if not plan.observing and plan.trigger != CONSOLIDATION:
         for entry in plan.disruptions:
             yield entry.workload, entry.source or ""
-    yield from _unheld_pods(plan)
+    yield from _unreserved_pods(plan)
 
 
-def _unheld_pods(plan: Plan) -> set[WorkloadOnNode]:
+def _unreserved_pods(plan: Plan) -> set[WorkloadOnNode]:
     entries = plan.entries if plan.trigger == UNHELD and not plan.observing else ()
     return {back_off_key(entry.workload, entry.uid) for entry in entries if not entry.disrupts}
 
@@ -125,7 +125,7 @@ class SolveConditions:
     """The inputs, other than the cluster, that determine what a plan may do.
 
     `hot` holds the nodes that accept no pods, or the victims that must leave one. `fixed` holds the UIDs of pods that
-    plans must leave alone, for example because a rail protects them. `allowed` is what remains of each PDB and limit,
+    plans must leave alone, for example because a check protects them. `allowed` is what remains of each PDB and limit,
     and `young` the nodes that have not been Ready long enough for a move. All of these can change with time alone.
     """
 

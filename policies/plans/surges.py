@@ -12,9 +12,9 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from policies.eviction.checks import max_in_flight
+from policies.eviction.checks.surge import NO_SURGE, ask_for_obstacle, why_evict_instead, why_no_surge
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import max_in_flight
-from policies.eviction.rails.surge import NO_SURGE, ask_for_obstacle, why_evict_instead, why_no_surge
 from policies.eviction.verdict.surge_or_evict import release_for_plan
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
@@ -33,7 +33,7 @@ class TargetRoom:
 
     def __init__(self, plan: Plan, context: EvictionContext) -> None:
         self._pods = context.cluster.pods
-        self._frees = not context.unheld  # no replacement may count on room that a rival could take first
+        self._frees = not context.unreserved  # no replacement may count on room that a rival could take first
         self._replacements = context.replacements
         self._occupancy = Occupancy(context.view, ignored=plan.ignored_resources)
         for node, requests in _on_their_way(plan, context):
@@ -173,7 +173,7 @@ def can_surge(step: PlanEntry, context: EvictionContext) -> bool:
 
 
 def _may_go_first(step: PlanEntry, context: EvictionContext) -> bool:
-    """Return whether the rails let a pod be evicted outright, once the API has shown why it cannot surge."""
+    """Return whether the safety checks let a pod be evicted outright, once the API has shown why it cannot surge."""
     if not context.policy.eviction.only_safe_moves:  # then a pod surges only if they do not
         return False
     answer = release_for_plan(_candidate_of(step, context), context, asking=True)

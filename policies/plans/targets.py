@@ -18,7 +18,7 @@ from policies.buoyancy.saturation import TOLERANCE, Anchors
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, forecast_of
 from policies.eviction.known_load import UNKNOWN_LOAD
-from policies.eviction.slo_effects import expected_cpu_use, residents_of
+from policies.eviction.objective_effects import expected_cpu_use, residents_of
 from policies.eviction.verdict.intents import NO_HEADROOM, PLACE_AFTER_MOVES, PLACE_PENDING, Nodes
 from policies.eviction.verdict.judging import check_move
 from policies.eviction.verdict.nodes import why_closed
@@ -78,7 +78,7 @@ class PlanTargets:
             if not (at_once and record.surging and not self._purpose.is_indivisible(self._plan)):
                 still_runs = at_once and not has_left(record, self._context.cluster)
                 (freed if still_runs else gone).append(self._still_shown(record))
-        if Nodes.CONGESTED in self._purpose.intent_of(step).ignores:
+        if Nodes.OVERLOADED in self._purpose.intent_of(step).ignores:
             return self._judge(step, gone=(), freed=[*gone, *freed])  # it only has to be the smaller pod
         if freed and self._waits_for_room(step):
             return self._judge(step, gone=[*gone, *freed], freed=())
@@ -113,7 +113,7 @@ class PlanTargets:
             change = _total([more, own]).get(CPU, 0.0) - _total([less, *freed]).get(CPU, 0.0) - noise
             coming = (service_of(pod, self._context.tolerances) for pod in (*earlier, *self._placed_on(node)))
             return self._check_services(node, coming, change=change)
-        return refusal if refusal is None or refusal.rail == NO_HEADROOM else replace(refusal, rail=NO_NODE)
+        return refusal if refusal is None or refusal.check == NO_HEADROOM else replace(refusal, check=NO_NODE)
 
     def check_open(self, pending: Iterable[PlanEntry]) -> Refusal | None:
         """Refuse if a pending pod's target will be closed to it, even after the plan's moves."""

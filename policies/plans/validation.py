@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
+from policies.eviction.checks.order import WorkloadOnNode, first_plan_refusal, refusal_in_turn
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import only_placeholders_up_to
-from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal, refusal_in_turn
 from policies.feasibility.replacement import Replacements
 from policies.plans.end_state import check_end_state
 from policies.plans.failures import without_steps
@@ -73,8 +73,8 @@ def validate_plan(
     """Return the first reason why a plan must not be carried out, or None if it may be.
 
     `context` is read after every extender replica has acknowledged the plan. Changes in the cluster since the plan was
-    solved are checked first, as they cause other failures. Next comes the predicted end state. The rails come last, and
-    check each disruption as if the earlier ones had already happened. `purpose` defaults to that of the plan's
+    solved are checked first, as they cause other failures. Next comes the predicted end state. The checks come last,
+    and check each disruption as if the earlier ones had already happened. `purpose` defaults to that of the plan's
     trigger, here and in the other checks.
     """
     purpose = purpose or purpose_of(plan.trigger)
@@ -293,7 +293,7 @@ def _expected_counts(plan: Plan) -> tuple[Counter[KindOnNode], Counter[PodKind]]
     return standing, waiting
 
 
-# ---------------------------------------------------------------------- worth and rails
+# ---------------------------------------------------------------------- worth and safety checks
 
 
 def _pointless(plan: Plan, context: EvictionContext) -> Refusal | None:
@@ -371,13 +371,13 @@ def _still_worth(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refu
         return None
     left = replace(plan, entries=at_stake(plan, entry, context.cluster))
     refusal = _lossy(left, evict_for_count=context.policy.plan.evict_for_count)
-    return None if refusal is None else replace(refusal, rail=WORTH)
+    return None if refusal is None else replace(refusal, check=WORTH)
 
 
 def _refused(
     plan: Plan, context: EvictionContext, resting: Mapping[WorkloadOnNode, float], purpose: PlanPurpose
 ) -> Refusal | None:
-    """Check each disruption against every rail, in order, as if the earlier ones had already happened."""
+    """Check each disruption against every safety check, in order, as if the earlier ones had already happened."""
     proposed = frozenset(entry.uid for entry in plan.disruptions)
     context = replace(context, proposed=proposed)
     for entry in plan.disruptions:

@@ -22,7 +22,7 @@ from policies.buoyancy.contention import (
     evaluations_over,
     without_departed,
 )
-from policies.buoyancy.departed_load import PastEvictions, departed_loads, read_ledger
+from policies.buoyancy.departed_load import PastEvictions, departed_loads, read_records
 from policies.buoyancy.memory_growth import MOVE_TAKES, MemoryOutlook, PodsToSize, bytes_at_limit, memory_outlook
 from policies.buoyancy.saturation import (
     Anchors,
@@ -36,12 +36,12 @@ from policies.buoyancy.saturation import (
     shares_of,
     trim_history,
 )
-from policies.eviction.rails.pod import is_evictable_kind
+from policies.eviction.checks.pod import is_evictable_kind
 from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
+from policies.objectives.evaluation import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
+from policies.objectives.latency_objectives import WorkloadObjectives, find_objectives
 from policies.scope import left_out_nodes, nodes_with_series
-from policies.slo.evaluation import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
-from policies.slo.latency_objectives import Goals, find_goals
 from policies.values.cluster import Cluster, has_latency_annotation
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, as_evidence
 from policies.values.pods import Pod, lowest_cpu_limit
@@ -62,7 +62,7 @@ _JUMP: Final = 2.0  # times all other rises together; arbitrary
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class SignalAnalysis:
-    """The result of analysing a cluster's signals: node saturation, contention and the state of each SLO.
+    """The result of analysing a cluster's signals: node saturation, contention and the state of each objective.
 
     `contention` excludes the load of pods that the ledger shows as evicted. `pod_scores` is keyed by resource and
     `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
@@ -91,8 +91,8 @@ class SignalAnalysis:
     examines_misses: bool = True  # False in a cycle that repeats what the last one found about them
     examines_unlisted_misses: bool = True  # paced apart, so that they delay no real cure
     passed_over: frozenset[str] = frozenset()  # overloaded nodes whose refusal is known without a look at their pods
-    goals: Goals = field(default_factory=dict)
-    unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `goals` have no value
+    workload_objectives: WorkloadObjectives = field(default_factory=dict)
+    unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `workload_objectives` have no value
     partly_measured: Mapping[str, str] = field(default_factory=dict)  # why others have one for some pods only
     memo: dict[Hashable, Any] = field(default_factory=dict, repr=False)  # shared with copies: keys name their inputs
 
@@ -112,10 +112,12 @@ def analyse_signals(
     """
     seen = trim_history(history, span=policy.history_span)
     bound_pods = bound_pods or LiveBoundPods.of(cluster)
-    evictions = read_ledger(records, cluster, policy=policy)
+    evictions = read_records(records, cluster, policy=policy)
     saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
-    goals = find_goals(cluster, policy) if policy.objectives.latency or has_latency_annotation(cluster) else {}
+    workload_objectives = (
+        find_objectives(cluster, policy) if policy.objectives.latency or has_latency_annotation(cluster) else {}
+    )
     return SignalAnalysis(
         cluster=cluster,
         policy=policy,
@@ -123,8 +125,10 @@ def analyse_signals(
         saturation=saturation,
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=seen.step)),
         evictions=evictions,
-        objectives=evaluate_objectives(seen, bound_pods, policy=policy, evictions=evictions, goals=goals),
-        goals=goals,
+        objectives=evaluate_objectives(
+            seen, bound_pods, policy=policy, evictions=evictions, workload_objectives=workload_objectives
+        ),
+        workload_objectives=workload_objectives,
         unmeasured=history.unmeasured,
         partly_measured=history.partly_measured,
         page_cache=history.resources[MEMORY].cache if MEMORY in history.resources else None,
@@ -143,13 +147,13 @@ def undecided(
     """Return the nodes, pods and workloads whose older history could affect the built-in rules' decisions.
 
     A node whose latest headroom is above `clearAbove` is healthy regardless of its past, and subtracting the load of
-    departed pods can only add headroom. An SLO's history matters only while its latest average is in breach.
+    departed pods can only add headroom. An objective's history matters only while its latest average is in breach.
     """
     policy = with_rate_windows(policy, recent.rate_windows)
     measured = compute_saturation(
         trim_history(recent, span=0.0), policy.signals, nodes=_judged_nodes(cluster, recent, policy)
     )
-    departures = read_ledger(records, cluster, policy=policy).departures
+    departures = read_records(records, cluster, policy=policy).departures
     newest = without_departed(measured, departures, arithmetic=arithmetic(policy.signals))
     clear = newest.whole & ends_trouble(1.0 - newest.scores, buoyancy_trigger(policy, step=recent.step))
     return Undecided(
@@ -165,10 +169,10 @@ def undecided(
 def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the nodes where the load of a departed pod could change a decision.
 
-    These are the nodes that are or recently were overloaded, and the nodes that run a pod in breach of an SLO.
+    These are the nodes that are or recently were overloaded, and the nodes that run a pod in breach of an objective.
     """
     breaching = (pod.node or "" for objective in analysis.objectives for pod in objective.breaching())
-    return (analysis.contention.troubled.union(analysis.contention.hot) - analysis.passed_over).union(breaching)
+    return (analysis.contention.recovering.union(analysis.contention.hot) - analysis.passed_over).union(breaching)
 
 
 def without_departed_load(
@@ -196,7 +200,11 @@ def without_departed_load(
         seen,
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=saturation.step)),
         objectives=evaluate_objectives(
-            recently, bound_pods, policy=policy, evictions=replace(seen.evictions, last_by_node=last), goals=seen.goals
+            recently,
+            bound_pods,
+            policy=policy,
+            evictions=replace(seen.evictions, last_by_node=last),
+            workload_objectives=seen.workload_objectives,
         ),
     )
 
@@ -226,7 +234,7 @@ def _last_notable_departure(left: Iterable[DepartedLoad], saturation: Saturation
 
 
 def buoyancy_trigger(policy: Policy, *, step: float) -> Trigger:
-    """Return the headroom thresholds at which a node becomes, and stops being, oversubscribed."""
+    """Return the headroom thresholds at which a node becomes, and stops being, saturated."""
     buoyancy = policy.buoyancy
     return Trigger(
         below=buoyancy.deschedule_below,
@@ -262,15 +270,15 @@ def examines_misses_in(analysis: SignalAnalysis, namespace: str) -> bool:
     return analysis.examines_unlisted_misses if unlisted else analysis.examines_misses
 
 
-def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the nodes that pods may be evicted from because of oversubscription, memory or a lasting SLO breach."""
+def nodes_in_trouble(analysis: SignalAnalysis) -> frozenset[str]:
+    """Return the nodes that pods may be evicted from because of saturation, memory or a lasting objective breach."""
     missing = {pod.node for pod in lasting_misses(analysis) if pod.node is not None}
     return overloaded_nodes(analysis) | missing
 
 
 def overloaded_nodes(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the nodes that are oversubscribed or short of memory, except those that are passed over."""
-    return frozenset((*analysis.contention.oversubscribed, *memory_sources(analysis))) - analysis.passed_over
+    """Return the nodes that are saturated or short of memory, except those that are passed over."""
+    return frozenset((*analysis.contention.saturated, *memory_sources(analysis))) - analysis.passed_over
 
 
 def memory_sources(analysis: SignalAnalysis) -> set[str]:
@@ -283,7 +291,7 @@ def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
 
     CPU is among them if a pod that misses its objective may be throttled, or may have its neighbour moved.
     """
-    contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
+    contested = (analysis.contention.contested_on(node) for node in nodes_in_trouble(analysis))
     signals = analysis.policy.signals
     short = (MEMORY,) if memory_sources(analysis) else ()
     lasting = lasting_misses(analysis)
@@ -294,11 +302,11 @@ def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
 
 def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the `namespace/name` of every pod on a source node, so that the rules can compare their usage."""
-    return frozenset(str(pod) for node in troubled_source_nodes(analysis) for pod in analysis.bound_pods.on(node))
+    return frozenset(str(pod) for node in nodes_in_trouble(analysis) for pod in analysis.bound_pods.on(node))
 
 
 def use_without_pressure(analysis: SignalAnalysis, node: str) -> float | None:
-    """Return the CPU use of a node that has pressure and is not oversubscribed by its use alone; else None.
+    """Return the CPU use of a node that has pressure and is not saturated by its use alone; else None.
 
     The use is the newest or the mean over the debounce, whichever is lower, so that one busy minute decides nothing.
     """
@@ -314,7 +322,7 @@ def use_without_pressure(analysis: SignalAnalysis, node: str) -> float | None:
 
 def pods_to_check_for_throttling(analysis: SignalAnalysis) -> list[Pod]:
     """Return the pods whose own CPU limit may explain a node's pressure, or their missed objective."""
-    nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
+    nodes = (node for node in analysis.contention.saturated if use_without_pressure(analysis, node) is not None)
     pods = [pod for node in nodes if node not in analysis.passed_over for pod in analysis.bound_pods.on(node)]
     pods.extend(lasting_misses(analysis))
     return [pod for pod in pods if lowest_cpu_limit(pod)]
@@ -328,7 +336,7 @@ def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAna
 
 def pods_to_size(analysis: SignalAnalysis) -> PodsToSize | None:
     """Return the pods whose working set a move depends on; None without a source node or a rule for memory."""
-    nodes = troubled_source_nodes(analysis) if memory_rules(analysis.policy) else ()
+    nodes = nodes_in_trouble(analysis) if memory_rules(analysis.policy) else ()
     candidates = [pod for node in sorted(nodes) for pod in analysis.bound_pods.on(node)]
     if not candidates:
         return None

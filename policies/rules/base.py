@@ -3,8 +3,8 @@
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
+from policies.eviction.checks.history import next_attempt
 from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.rails.history import next_attempt
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy
@@ -21,7 +21,7 @@ class RuleInput:
     """The input to an eviction rule.
 
     `analysis` is None if there is no signal history. Even when it is present, individual values may be missing.
-    `shared` is the cycle's context, whose indexes all rules and rails share. `settings` are those of the running rule.
+    `shared` is the cycle's context, whose indexes all rules and checks share. `settings` are those of the running rule.
     """
 
     cluster: Cluster
@@ -65,7 +65,7 @@ class RuleInput:
         """Return why a pod is outside the running rule's scope, or None if it is within it.
 
         A rule that serves every scheduler also skips the pods outside the policy's scope, such as those of DaemonSets.
-        For other rules, the rails report such pods.
+        For other rules, the safety checks report such pods.
         """
         settings = self.settings
         context = self.context
@@ -92,9 +92,9 @@ class RuleInput:
 class Rule:
     """An eviction rule, which proposes pods to evict.
 
-    Rails, limits and feasibility checks apply to the candidates of every rule; `action` selects the rails. A rule with
-    `needs_signals` is skipped if there is no signal history. `gain` tests whether a destination is an improvement. If
-    it is None, measured headroom decides, and both the source and the destination must be fully measured.
+    Checks, limits and feasibility checks apply to the candidates of every rule; `action` selects the checks. A rule
+    with `needs_signals` is skipped if there is no signal history. `gain` tests whether a destination is an improvement.
+    If it is None, measured headroom decides, and both the source and the destination must be fully measured.
 
     `otherwise` tells `bayplan explain` what is true of a pod that the rule does not propose. If the rule `is_local`, it
     looks only at the pod, so that command need not read the whole cluster. `rules_for` sets `name` and `settings` from

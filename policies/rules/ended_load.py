@@ -19,8 +19,8 @@ from policies.buoyancy.saturation import below, compute_saturation
 from policies.model.policy import Policy
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.rules.analysis import SignalAnalysis, arithmetic
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_share
 from policies.values.resources import CPU
@@ -97,7 +97,7 @@ def _limit(candidate: Candidate, policy: Policy) -> float | None:
     if candidate.tolerated_use is not None:
         return candidate.tolerated_use - MARGIN
     rule = candidate.rule
-    if rule == overloaded_nodes.NAME or isinstance(policy.rules.get(rule), ExpectedOverloadRule):
+    if rule == saturated_nodes.NAME or isinstance(policy.rules.get(rule), ExpectedOverloadRule):
         return 1.0 - policy.buoyancy.deschedule_below
     headroom = policy.eviction.only_if_node_below
     return 1.0 - headroom if rule == soft_slo.NAME and headroom != "off" else None

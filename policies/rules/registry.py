@@ -15,9 +15,9 @@ from policies.model.rules.soft import EvenOutRule, LowNodeUtilizationRule
 from policies.model.rules.stuck import FailedPods, PodLifetime, TooManyRestarts
 from policies.rules.balance import even_out, low_utilization, soft_placement
 from policies.rules.base import Rule, RuleInput
-from policies.rules.load import corrections, expected_overload, memory, overloaded_nodes
+from policies.rules.load import corrections, expected_overload, memory, saturated_nodes
+from policies.rules.objectives import missed_objectives, soft_slo
 from policies.rules.repair import stuck, violations
-from policies.rules.slo import missed_objectives, soft_slo
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
 
@@ -28,10 +28,10 @@ __all__ = ["BUILDERS", "RULES", "Rule", "RuleInput", "rules_for", "typical_candi
 RULES: Final = (
     Rule(name=soft_slo.NAME, propose=lambda given: soft_slo.propose(given.signals)),
     Rule(
-        name=overloaded_nodes.NAME,
+        name=saturated_nodes.NAME,
         propose=lambda given: (
-            *corrections.propose(given, overloaded_nodes.NAME),
-            *overloaded_nodes.propose(given.signals),
+            *corrections.propose(given, saturated_nodes.NAME),
+            *saturated_nodes.propose(given.signals),
         ),
     ),
 )
@@ -67,7 +67,7 @@ def rules_for(policy: Policy, built_in: Iterable[Rule] = RULES) -> tuple[Rule, .
 
 
 def typical_candidate(pod: Pod, context: EvictionContext) -> Candidate:
-    """Return a candidate for a pod that no rule has proposed, to find out which rails would protect it.
+    """Return a candidate for a pod that no rule has proposed, to find out which safety checks would protect it.
 
     It is a move for load. If the policy needs no extender, it is a move by the first rule whose scope covers the pod.
     """

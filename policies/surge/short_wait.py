@@ -9,9 +9,9 @@ The move stays in flight until `eviction.readyFor` is over, and is verified like
 
 from typing import Final
 
+from policies.eviction.checks.history import is_in_flight
+from policies.eviction.checks.max_in_flight import is_paced
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.history import is_in_flight
-from policies.eviction.rails.max_in_flight import is_paced
 from policies.feasibility.node_filters import tolerated
 from policies.model.eviction import DEFAULT_READY_FOR
 from policies.values.evictions import Candidate, EvictionRecord, Landing

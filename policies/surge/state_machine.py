@@ -8,19 +8,19 @@ from collections.abc import Container, Iterator
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.failed_starts import why_broken
+from policies.eviction.checks.lost_constraints import find_lost_constraint
+from policies.eviction.checks.no_probe import ready_wait
+from policies.eviction.checks.order import Trait, checks_for, checks_with
+from policies.eviction.checks.pod import VETOES, check_vetoes
+from policies.eviction.checks.two_copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
+from policies.eviction.checks.versions import runs_other_version
+from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
 from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.optional_history import landed_badly
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.failed_starts import why_broken
-from policies.eviction.rails.lost_constraints import find_lost_constraint
-from policies.eviction.rails.no_probe import ready_wait
-from policies.eviction.rails.order import Trait, rails_for, rails_with
-from policies.eviction.rails.pod import VETOES, check_vetoes
-from policies.eviction.rails.two_copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
-from policies.eviction.rails.versions import runs_other_version
-from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.slow_starts import extra_wait, is_on_its_way, time_in_init_containers, time_to_start
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.eviction.verdict.nodes import nodes_left_lately
@@ -50,7 +50,7 @@ PLAN_ACTIVE: Final = "plan-active"
 
 What to do: Wait for the plan to end.
 """
-_TEMPORARY: Final = rails_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE, UNKNOWN_LOAD}
+_TEMPORARY: Final = checks_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE, UNKNOWN_LOAD}
 
 type _Reason = tuple[Cause, str]
 
@@ -60,13 +60,13 @@ class MoveState:
     """The inputs needed to advance a surge by one step.
 
     The context's cluster contains only the workload, its templates, pods and nodes. `failure` is why the ReplicaSet
-    cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations. `rules` names the enabled
+    cannot create a pod. `recovering` holds the nodes that are unsuitable as destinations. `rules` names the enabled
     rules; it is None for a plan's surge, which ends with its plan. `waits_briefly` is the decision of `short_wait.py`.
     """
 
     context: EvictionContext
     failure: str | None = None
-    troubled: Container[str] = ()
+    recovering: Container[str] = ()
     rules: Container[str] | None = None
     is_idle: IdleCheck | None = None
     waits_briefly: bool = False
@@ -175,7 +175,7 @@ def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) ->
     context = state.context
     if (drain := _drain(record, context)) is not None:
         return giving_back(record, *drain)
-    may_pass = refusal.rail in _TEMPORARY or (refusal.rail == WORK_IN_PROGRESS and _both_may_work(record, state))
+    may_pass = refusal.check in _TEMPORARY or (refusal.check == WORK_IN_PROGRESS and _both_may_work(record, state))
     if may_pass and context.now < _gives_up_at(record, context):
         return in_phase(record, surge.phase, message=f"waiting for {refusal}")
     return giving_back(record, Cause.REFUSED, f"the eviction was refused by {refusal}")
@@ -213,8 +213,8 @@ def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | No
     if (why := context.samples.overloading.get(pod.uid)) is not None:
         return Refusal(NO_HEADROOM, why)
     candidate = replace(candidate, pod=pod, surge=False, needs_extender=False)
-    rails = (rail for rail in rails_for(candidate) if Trait.ONLY_AT_START not in rail.traits)
-    refusals = (rail.check(candidate, context) for rail in rails)
+    checks = (check for check in checks_for(candidate) if Trait.ONLY_AT_START not in check.traits)
+    refusals = (check.run(candidate, context) for check in checks)
     vetoes = (
         Refusal(VETOES, f"PDB {pdb} never allows an eviction") for pdb in context.view.pdbs_of(pod) if pdb.never_allows
     )
@@ -467,7 +467,7 @@ def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _
         where = "where it gains nothing" if landed_badly(record, name) else "which is none of the checked nodes"
         return Cause.BAD_NODE, f"the replacement landed on {name}, {where}"
     # Only on arrival: later, the replacement's own start-up may be what troubles the node.
-    if name != record.verification.node and name in state.troubled and name not in record.alternatives:
+    if name != record.verification.node and name in state.recovering and name not in record.alternatives:
         return Cause.BAD_NODE, f"the replacement landed on {name}, which is overloaded"
     why = _why_off_course(record, name, state.context)
     return None if why is None else (Cause.BAD_NODE, f"the replacement landed on {name}, {why}")

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 
-from policies.eviction.rails.pod import veto_since_decision
+from policies.eviction.checks.pod import veto_since_decision
 from policies.values.evictions import CLOCKS_APART, SETTLES_AFTER, EvictionRecord
 from policies.values.formatting import format_count
 from policies.values.pods import Phase, Pod

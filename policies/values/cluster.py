@@ -54,7 +54,7 @@ SLOTS: Final = "planslots"
 LEASES: Final = "leases"
 SCALE: Final = "/scale"  # suffix for an owner kind that is read through this subresource: `CloneSet/scale`
 
-# Owners that the rails know by the name of their kind.
+# Owners that the safety checks know by the name of their kind.
 BUILT_IN: Final = frozenset(name for name, kind in KINDS.items() if kind.replicas is not Replicas.INDIRECT)
 
 # Other kinds are not listed, so their absence from a snapshot does not mean that they were deleted.

@@ -108,12 +108,12 @@ class StayReason(StrEnum):
 class Pin:
     """A pod that keeps its node from being emptied. `pod` is `namespace/name`.
 
-    `lasting` is False if the rail's refusal passes by itself, as for a young pod or a cool-down.
+    `lasting` is False if the safety check's refusal passes by itself, as for a young pod or a cool-down.
     """
 
     uid: str
     pod: str
-    rail: str
+    check: str
     message: str
     lasting: bool = True
 

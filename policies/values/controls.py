@@ -35,7 +35,7 @@ class Controls:
     The defaults halt nothing, which suits snapshots and dry runs. `schedulers` are the scheduler names that live
     extender replicas serve, or None if unknown. `unreadable` is why the Leases that hold `schedulers` and `pause` could
     not be read. `rejection` is why the newest policy was rejected. `lasting_stops` are the refusals of the cluster-wide
-    rails that have held for a while; only a running descheduler knows them, and `unreached`: why the API server's
+    checks that have held for a while; only a running descheduler knows them, and `unreached`: why the API server's
     calls miss the steering webhook. Under `steering.by: webhook`, `schedulers` are those of its replicas.
     `replica_lists` has each live replica's Lease by name, with the list `enforce` that it has read.
     """

@@ -52,23 +52,23 @@ class SurgeObstacle:
 class Refusal:
     """Why a candidate is not evicted (or a node not used).
 
-    `rail` is the rail's name in logs, events, metrics and the reference (`pdb`, `ready-floor`). `message` gives the
+    `rail` is the check's name in logs, events, metrics and the reference (`pdb`, `ready-floor`). `message` gives the
     observed value and the limit in one sentence. `no_surge` is set if a surge would have avoided the refusal.
     `until` is when the refusal ends, if a clock decides that. It is only reported.
     """
 
-    rail: str
+    check: str
     message: str
     scope: Scope = Scope.POD
     no_surge: SurgeObstacle | None = field(default=None, compare=False)
     until: float | None = field(default=None, compare=False)
 
     def __str__(self) -> str:
-        return f"{self.rail}: {self.message}"
+        return f"{self.check}: {self.message}"
 
 
 class Action(StrEnum):
-    """What a rule wants an eviction to achieve. It selects the rails."""
+    """What a rule wants an eviction to achieve. It selects the safety checks."""
 
     MOVE = "move"  # the replacement runs on a better node
     RESTART = "restart"  # the replacement runs on any node, the same one included
@@ -251,7 +251,7 @@ class Candidate(_Facts):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Overload:
-    """An oversubscribed node's most contended resource, and the pods that use it, largest first.
+    """A saturated node's most contended resource, and the pods that use it, largest first.
 
     `gap` is how far `score` exceeds the lower of the threshold and 1. `needed` is how much of the score a move must
     remove. `pressure` is the part of `score` that comes from pressure rather than usage. `leverage` is how far the
@@ -287,8 +287,8 @@ class Overload:
 class Proposal:
     """A problem found by a rule, with the pods whose eviction would help, best first.
 
-    The first pod to pass every rail becomes the victim. `trouble` names the problem: a node's most contended resource,
-    or a workload's SLO. `refusal` is set if the rule itself found that no eviction would help. Such a refusal is
+    The first pod to pass every check becomes the victim. `trouble` names the problem: a node's most contended resource,
+    or a workload's objective. `refusal` is set if the rule itself found that no eviction would help. Such a refusal is
     reported on `node` or `workload`, both of which are None for a bare pod. `overload` is set if the victim must remove
     a minimum amount of load. If `max_victims` is above 1, later candidates are checked too.
     """

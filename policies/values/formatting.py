@@ -53,7 +53,7 @@ def format_share(share: float) -> str:
 
 
 def format_slack(slack: float) -> str:
-    """Format the margin to an SLO: `20% better than its objective`, `35% worse than its objective`."""
+    """Format the margin to an objective: `20% better than its objective`, `35% worse than its objective`."""
     return f"{format_share(abs(slack))} {'worse' if slack < 0 else 'better'} than its objective"
 
 

@@ -155,7 +155,7 @@ class ClosedNode:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StayingNode:
-    """A node that cannot be emptied. If a pod pins it, `pod` is that pod's `namespace/name` and `reason` the rail."""
+    """A node that cannot be emptied. If a pod pins it, `pod` is that pod's `namespace/name` and `reason` the check."""
 
     name: str
     reason: str

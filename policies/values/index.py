@@ -296,7 +296,7 @@ class ClusterIndex:
         return len(self.records.where(_is_hypothetical))
 
     @property
-    def ledger(self) -> tuple[EvictionRecord, ...]:
+    def record_list(self) -> tuple[EvictionRecord, ...]:
         """All records, oldest first."""
         return self.records.where()
 

@@ -129,10 +129,11 @@ class SignalHistory:
 
     `times` are the evaluation times in Unix seconds, `step` apart and oldest first.
 
-    `resources` are keyed by the policy's resource names, `slos` by SLO name (in the indicator's own unit). `failures`
-    gives the cause for each query without a usable result. `lost` is set if all queries failed because the source is
-    unreachable or denies access. `rate_windows` holds the range, in seconds, of each query whose rate window follows
-    the scrape interval. The failures of the queries in `borne` cost only some nodes, the disks or the page cache.
+    `resources` are keyed by the policy's resource names, `slos` by objective name (in the indicator's own unit).
+    `failures` gives the cause for each query without a usable result. `lost` is set if all queries failed because the
+    source is unreachable or denies access. `rate_windows` holds the range, in seconds, of each query whose rate window
+    follows the scrape interval. The failures of the queries in `borne` cost only some nodes, the disks or the page
+    cache.
 
     `slos` also has the indicators of objectives in one line. For those, `slo_ranges` holds the seconds that each value
     covers, ending with the newest column, and `unmeasured` says by workload why it has no value. `partly_measured` says
@@ -172,7 +173,7 @@ class Traces:
 class Undecided:
     """The objects that cannot be judged from their latest values alone, so that their older history is needed.
 
-    `resources` holds node names by resource, and `slos` holds pod or workload names by SLO.
+    `resources` holds node names by resource, and `slos` holds pod or workload names by objective.
     """
 
     resources: Mapping[str, frozenset[str]]

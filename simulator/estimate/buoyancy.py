@@ -13,8 +13,8 @@ from policies.model.policy import Policy
 from policies.placement.filter import most_refusals
 from policies.placement.sampling import draw_sample
 from policies.values.signals import Floats
+from simulator.estimate.checks import ModelChecks
 from simulator.estimate.cluster import ModelCluster, Move, Strategy
-from simulator.estimate.rails import ModelRails
 from simulator.loads import CPU, cpu_pressure
 
 
@@ -83,7 +83,7 @@ class ExtenderStrategy(Strategy):
         gains = effects.gains | (self.policy.eviction.net_gain != "required")
         return np.asarray(effects.fits & gains & cluster.fits(pod) & self.open_nodes(cluster, pod))
 
-    def oversubscribed(self, cluster: ModelCluster) -> Flags:
+    def saturated(self, cluster: ModelCluster) -> Flags:
         """Return the nodes that have been below `buoyancy.descheduleBelow` for `descheduleAfter`."""
         buoyancy = self.policy.buoyancy
         slots = max(1, math.ceil(buoyancy.deschedule_after / cluster.history.step))
@@ -92,16 +92,16 @@ class ExtenderStrategy(Strategy):
 
 
 class BuoyancyStrategy(ExtenderStrategy):
-    """The extender, and the rule `buoyancy`: the largest pod that has a destination leaves each oversubscribed node."""
+    """The extender, and the rule `buoyancy`: the largest pod that has a destination leaves each saturated node."""
 
-    _rails: ModelRails | None = None
+    _checks: ModelChecks | None = None
 
     def act(self, cluster: ModelCluster) -> None:
-        """Evict at most one pod from each oversubscribed node, the fullest first."""
-        self._rails = self._rails or ModelRails(cluster, self.policy.eviction)
-        nodes = np.flatnonzero(self.oversubscribed(cluster))
+        """Evict at most one pod from each saturated node, the fullest first."""
+        self._checks = self._checks or ModelChecks(cluster, self.policy.eviction)
+        nodes = np.flatnonzero(self.saturated(cluster))
         for node in nodes[np.argsort(-cluster.load[nodes], kind="stable")].tolist():
-            pods = self._rails.evictable(cluster.pods_on(node))
+            pods = self._checks.evictable(cluster.pods_on(node))
             for pod in pods[np.argsort(-cluster.use[pods], kind="stable")].tolist():
                 if cluster.use[pod] > 0 and (destination := self._destination(cluster, pod)) is not None:
                     cluster.evict(pod, checked=destination, steer=self.policy.steering.avoid_source > 0)

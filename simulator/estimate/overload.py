@@ -20,9 +20,9 @@ from policies.buoyancy.saturation import Flags, below
 from policies.model.policy import Policy
 from policies.values.signals import Floats
 from simulator.estimate.buoyancy import ExtenderStrategy
+from simulator.estimate.checks import ModelChecks
 from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import Indices
-from simulator.estimate.rails import ModelRails
 
 
 class OverloadStrategy(ExtenderStrategy):
@@ -31,25 +31,25 @@ class OverloadStrategy(ExtenderStrategy):
     def __init__(self, policy: Policy, model: RiskModel | None = None) -> None:
         super().__init__(policy)
         self.model = model or RiskModel()
-        self._rails: ModelRails | None = None
+        self._checks: ModelChecks | None = None
         self._expected: tuple[Floats, Floats] | None = None  # of pods and of nodes, computed when first needed
 
     def act(self, cluster: ModelCluster) -> None:
         """Give each hot node one move if any pays, the busiest node first."""
-        rails = self._rails = self._rails or ModelRails(cluster, self.policy.eviction)
+        checks = self._checks = self._checks or ModelChecks(cluster, self.policy.eviction)
         self._expected = None
         hot = np.flatnonzero(self.sources(cluster))
         if not len(hot) or expected_overload.is_cluster_overloaded(self._nodes(cluster)):
             return
         for source in hot[np.argsort(-cluster.load[hot], kind="stable")].tolist():
-            recent = len(rails.moves_within(expected_overload.PRICE_WINDOW))
+            recent = len(checks.moves_within(expected_overload.PRICE_WINDOW))
             price = expected_overload.move_price(self.model, recent_moves=recent, pods=len(cluster.node))
             pods = self._worth_moving(cluster, source, price=price)
-            self._move(cluster, source, rails.evictable(pods), price=price)
+            self._move(cluster, source, checks.evictable(pods), price=price)
 
     def sources(self, cluster: ModelCluster) -> Flags:
         """Return the nodes that may give pods: those that are hot now."""
-        return self.oversubscribed(cluster)
+        return self.saturated(cluster)
 
     def forecast(self, cluster: ModelCluster) -> tuple[Floats, Floats]:
         """Return the expected use of every pod and of every node, in cores."""
@@ -76,7 +76,7 @@ class OverloadStrategy(ExtenderStrategy):
         scores = scores_by_risk(
             self.risks(cluster, pod, candidates),
             lambda: Spread.over_nodes(siblings.astype(np.intp)),
-            filtered_out=bool(self._congested(cluster).any()),
+            filtered_out=bool(self._overloaded(cluster).any()),
         )
         points = cluster.least_allocated(pod)
         points[candidates] += EXTENDER_POINTS * scores.astype(np.intp)
@@ -99,11 +99,11 @@ class OverloadStrategy(ExtenderStrategy):
         cost = overloaded_time + near_limit * added * pods_per_node / self.model.penalty
         danger = np.maximum(
             Danger.EXPECTED_OVERLOAD.where(unsafe_time >= UNSAFE_TIME),
-            Danger.PRESENT_OVERLOAD.where(self._congested(cluster)),
+            Danger.PRESENT_OVERLOAD.where(self._overloaded(cluster)),
         )
         return NodeRisks(cost=cost[candidates], danger=danger[candidates])
 
-    def _congested(self, cluster: ModelCluster) -> Flags:
+    def _overloaded(self, cluster: ModelCluster) -> Flags:
         return below(1.0 - self.cpu_scores(cluster.load), self.policy.buoyancy.filter_below)
 
     def _use(self, cluster: ModelCluster) -> tuple[Floats, Floats]:

@@ -13,10 +13,10 @@ from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark
 from simulator.kube.faults import RecordedCall
 from simulator.kube.objects import Failure, Raw, kind_named
 from simulator.kube.store import Store
-from sources.kube.surge.fence import FENCE
+from sources.kube.surge.admission_policy import ADMISSION_POLICY
 
 POLICIES: Final = kind_named("validatingadmissionpolicies")
-SURGE_POLICY: Final[Raw] = {"metadata": {"name": FENCE, "annotations": {"bayplan.dev/fence": "extended"}}}
+SURGE_POLICY: Final[Raw] = {"metadata": {"name": ADMISSION_POLICY, "annotations": {"bayplan.dev/fence": "extended"}}}
 _USERS: Final = ("descheduler", "bayplan-")  # how the names of Bayplan's users begin
 _KEYS: Final = frozenset(
     {*MARKS, *MARKS.values(), MOVE, MOVE_DEADLINE, DO_NOT_DISRUPT, DAEMON_POD, UNCOUNTED, DELETION_COST}
@@ -29,7 +29,7 @@ def admit(call: RecordedCall, pod: Raw, store: Store) -> None:
     Raises:
         Failure: 403, if the policy is installed and denies the call.
     """
-    if not call.user.startswith(_USERS) or store.get(POLICIES, ("", FENCE)) is None:
+    if not call.user.startswith(_USERS) or store.get(POLICIES, ("", ADMISSION_POLICY)) is None:
         return
     if call.method == "DELETE" and not (_is_orphan(pod) or _waits_for_second_scheduler(pod)):
         raise _denied("Bayplan may not delete this pod")
@@ -51,5 +51,7 @@ def _waits_for_second_scheduler(pod: Raw) -> bool:
 
 def _denied(why: str) -> Failure:
     return Failure(
-        403, "Forbidden", f"ValidatingAdmissionPolicy '{FENCE}' with binding '{FENCE}' denied request: {why}"
+        403,
+        "Forbidden",
+        f"ValidatingAdmissionPolicy '{ADMISSION_POLICY}' with binding '{ADMISSION_POLICY}' denied request: {why}",
     )

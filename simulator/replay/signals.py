@@ -127,7 +127,7 @@ class ReplayedSignals:
     def _move_pod_series(self, name: str, displaced: Iterable[DisplacedPod]) -> None:
         """Move the samples of displaced pods to their new names and nodes.
 
-        On a new node, a pod's SLO indicator is the median of the replicas that did not move.
+        On a new node, a pod's objective indicator is the median of the replicas that did not move.
         """
         series = self._series[name]
         column = self._column

@@ -11,8 +11,8 @@ import numpy as np
 
 from policies.model.loading import dump
 from policies.model.policy import Policy, adaptive_queries, with_rate_windows
+from policies.objectives.latency_objectives import find_objectives
 from policies.scope import PodScope, next_scheduler, with_enrolment
-from policies.slo.latency_objectives import find_goals
 from policies.values.enrolment import Enrolment
 from policies.values.formatting import format_count
 from policies.values.pods import Pod
@@ -31,8 +31,8 @@ from sources.kube.listing import DESCHEDULER_KINDS
 from sources.recordings.format import query_digests, with_queries
 from sources.recordings.objectives import indicator_digests
 from sources.recordings.reading import Recording
+from sources.signals.objectives.latency_readings import in_force, latency_of
 from sources.signals.queries import slo_name
-from sources.signals.slo.latency_readings import goal_of, in_force
 
 _AFTER_SAMPLE = 0.125  # seconds between a sample and its cycle, so that rounding cannot swap their order
 
@@ -54,10 +54,10 @@ class ReplayTrial:
         indicators = {name: recording.series.get(digest) for name, digest in indicator_digests(policy).items()}
         self._series |= {name: series for name, series in indicators.items() if series is not None and series.row}
         self.missing_queries += [
-            f"{goal_of(goal).indicator} of {name}"
-            for name, goal in in_force(find_goals(recording.snapshot.cluster, policy)).items()
-            if (series := self._series.get(slo_name(goal_of(goal).indicator))) is None
-            or goal.pods.keys().isdisjoint(series.row)
+            f"{latency_of(objective).indicator} of {name}"
+            for name, objective in in_force(find_objectives(recording.snapshot.cluster, policy)).items()
+            if (series := self._series.get(slo_name(latency_of(objective).indicator))) is None
+            or objective.pods.keys().isdisjoint(series.row)
         ]
         self._enrolled = _other_schedulers(policy, recording) if enrol_all else Counter()
         self.policy = _adapted(policy, recording, schedulers=sorted(self._enrolled))

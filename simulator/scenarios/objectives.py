@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
-from policies.model.objectives import parse_goal
+from policies.model.objectives import parse_objective
 from policies.values.pods import LATENCY
 from policies.values.stray_objectives import describe_stray_objective, explain_stray_objective
 from simulator.scenarios.model import ScenarioSpec
@@ -20,7 +20,7 @@ def _find_problem(annotations: Mapping[str, str]) -> str | None:
         stray = describe_stray_objective(annotations=annotations, labels={})
         return stray and explain_stray_objective(stray)
     try:
-        parse_goal(annotations[LATENCY])
+        parse_objective(annotations[LATENCY])
     except ValueError as error:
         return f"invalid annotation {LATENCY}: {error}"
     return None

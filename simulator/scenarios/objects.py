@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from itertools import cycle
 from typing import Final
 
-from policies.model.objectives import LatencyGoal
+from policies.model.objectives import LatencyObjective
 from policies.model.policy import Policy
 from policies.values.pods import LATENCY
 from simulator import cluster
@@ -121,4 +121,4 @@ def _of_its_kind(deployment: Raw, workload: WorkloadSpec) -> Raw:
 def _objective(workload: WorkloadSpec, policy: Policy) -> Mapping[str, str]:
     if workload.latency is None or not is_annotated(workload, policy) or LATENCY in workload.annotations:
         return {}
-    return {LATENCY: str(LatencyGoal(99, workload.latency.at_most))}
+    return {LATENCY: str(LatencyObjective(99, workload.latency.at_most))}

@@ -279,8 +279,8 @@ class ScenarioTrial:
         pods = [pod for pod in running(self.cluster.server.peek("pods")) if pod.app and pod.node not in self._lost]
         now = self.cluster.clock.now()
         nodes = contentions(pods, [self.cluster.loads.of(pod.name, pod.app, now) for pod in pods], self.cluster.machine)
-        oversubscribed = sum(max(demand.cpu, demand.cache, demand.bandwidth) > 1 for demand in nodes.values())
-        self.measures["oversubscribedNodeSeconds"] += seconds * oversubscribed
+        saturated = sum(max(demand.cpu, demand.cache, demand.bandwidth) > 1 for demand in nodes.values())
+        self.measures["oversubscribedNodeSeconds"] += seconds * saturated
         self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
         if "noReadyPodWorkloadSeconds" in self.measures:
             self.measures["noReadyPodWorkloadSeconds"] += self._gaps.take_downtime()
@@ -359,7 +359,7 @@ def _kept(given: Policy, adapted: Policy) -> Policy:
 
 
 def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
-    """Remove the parts of a policy that are not simulated. If it has no SLOs, add the objectives it would not see."""
+    """Remove the parts of a policy that are not simulated. If it has no `slos`, add the objectives it would not see."""
     slos = tuple(slo for slo in policy.slos if slo.per == "pod" and slo.at_most is not None)
     if not policy.slos and policy.signals.source == "prometheus":
         slos = tuple(

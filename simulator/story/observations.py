@@ -20,7 +20,7 @@ class ReportedDecision:
     rule: str
     node: str
     pod: str
-    rail: str
+    check: str
     why: str
 
 
@@ -52,7 +52,7 @@ def decisions(report: Mapping[str, Any]) -> tuple[ReportedDecision, ...]:
             rule=raw["rule"],
             node=raw.get("node", ""),
             pod=raw.get("pod", "").rpartition("/")[2],
-            rail=raw.get("rail", ""),
+            check=raw.get("rail", ""),
             why=raw.get("message") or raw.get("reason", ""),
         )
         for raw in lines
@@ -100,18 +100,18 @@ class GroundTruth:
         return max(self.demand, key=lambda node: self.demand[node])
 
     @property
-    def oversubscribed(self) -> int:
+    def saturated(self) -> int:
         """Return the number of nodes whose CPU demand exceeds capacity."""
         return sum(demand > 1.0 for demand in self.demand.values())
 
     @property
     def slack(self) -> float:
-        """Return the slowest frontend's margin to the SLO, as a fraction of the SLO's target."""
+        """Return the slowest frontend's margin to the objective, as a fraction of the objective's target."""
         return (OBJECTIVE - self.slowest) / OBJECTIVE
 
     @property
     def missed(self) -> bool:
-        """Whether any frontend pod misses the SLO."""
+        """Whether any frontend pod misses the objective."""
         return self.slack < 0
 
 

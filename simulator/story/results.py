@@ -86,7 +86,7 @@ def _budget(ours: ScenarioRun) -> ScenarioAssertion:
     followed = bool(planned) and any(at > max(planned) for at in ours.evicted.values())
     return ScenarioAssertion(
         f"the plan's {len(planned)} moves have limits of their own, and did not delay moves off the overloaded node",
-        followed and all(rail != "limits" for _, rail in ours.refused),
+        followed and all(check != "limits" for _, check in ours.refused),
     )
 
 

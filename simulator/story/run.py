@@ -26,7 +26,7 @@ STEP: Final = 15.0
 _SLOW_AT: Final = 60.0
 _WAIT_AT: Final = 270.0
 _HOT_AT: Final = 480.0
-# Rails that refuse in every cycle while an eviction is under way; they are not shown.
+# Safety checks that refuse in every cycle while an eviction is under way; they are not shown.
 _EXPECTED: Final = frozenset({"terminating", "fresh-samples", "in-flight"})
 
 
@@ -45,7 +45,7 @@ class ScenarioFrame:
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """A rail's first refusal to evict a pod, `at` seconds into the scenario."""
+    """A safety check's first refusal to evict a pod, `at` seconds into the scenario."""
 
     at: float
     decision: ReportedDecision
@@ -186,16 +186,16 @@ class ScenarioRun:
             yield from self._refusals(decisions(report["status"]), at)
 
     def _refusals(self, found: Iterable[ReportedDecision], at: float) -> Iterator[str]:
-        """Record the evictions that rails have newly refused, and yield one line of output per rail and node."""
+        """Record the evictions that checks have newly refused, and yield one line of output per check and node."""
         new: dict[tuple[str, str], list[ReportedDecision]] = {}
         for decision in found:
-            key = decision.pod or decision.node, decision.rail
-            if decision.kind == "refused" and decision.rail not in _EXPECTED and key not in self.refused:
+            key = decision.pod or decision.node, decision.check
+            if decision.kind == "refused" and decision.check not in _EXPECTED and key not in self.refused:
                 self.refused[key] = Refused(at, decision)
-                new.setdefault((decision.rail, decision.node), []).append(decision)
-        for (rail, where), (first, *more) in new.items():
+                new.setdefault((decision.check, decision.node), []).append(decision)
+        for (check, where), (first, *more) in new.items():
             others = f" and {len(more)} more" if more else ""
-            yield f"  refused by {rail}: {first.pod or 'every pod'}{others} on {where}: {first.why}"
+            yield f"  refused by {check}: {first.pod or 'every pod'}{others} on {where}: {first.why}"
 
     def _plan(self, raw: Raw) -> Iterator[str]:
         name = raw["metadata"]["name"]

@@ -43,13 +43,13 @@ class Trial(Protocol):
 
 @dataclass(slots=True, kw_only=True)
 class RefusalSpan:
-    """A period in which one rail kept refusing evictions for the same pod, node or workload.
+    """A period in which one safety check kept refusing evictions for the same pod, node or workload.
 
     `message` comes from the first refusal.
     """
 
     subject: str
-    rail: str
+    rail: str  # the safety check, under its key in JSON
     message: str
     first: float
     last: float
@@ -178,10 +178,10 @@ class OutcomeCollector:
         for decision in result.decisions:
             if decision.kind is DecisionKind.REFUSED:
                 subject = str(decision.pod or decision.workload or decision.node or decision.trouble)
-                refused[subject, decision.rail] = decision.message
-        for (subject, rail), message in refused.items():
-            new = RefusalSpan(subject=subject, rail=rail, message=message, first=at, last=at)
-            span = outcome.refusals.setdefault((subject, rail), new)
+                refused[subject, decision.check] = decision.message
+        for (subject, check), message in refused.items():
+            new = RefusalSpan(subject=subject, rail=check, message=message, first=at, last=at)
+            span = outcome.refusals.setdefault((subject, check), new)
             span.last = at
             span.cycles += 1
 

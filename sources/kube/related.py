@@ -1,4 +1,4 @@
-"""Read the objects that the rails need for a few pods, by name and selector, without listing all pods."""
+"""Read the objects that the safety checks need for a few pods, by name and selector, without listing all pods."""
 
 from collections.abc import Collection, Iterable, Iterator
 from concurrent.futures import Executor

@@ -9,15 +9,15 @@ import numpy as np
 
 from policies.model.objectives import INDICATORS
 from policies.model.policy import Policy
-from policies.slo.latency_objectives import Goals
+from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.values.signals import Floats
 from sources.prometheus.responses import QueryError, Series
 from sources.recordings.format import digest_of
 from sources.signals.grids import tabulate
+from sources.signals.objectives.latency_readings import RANGE, VALUE, Reading, latency_of, rows_of
 from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.queries import slo_name
 from sources.signals.reader import Inventory
-from sources.signals.slo.latency_readings import RANGE, VALUE, Reading, goal_of, rows_of
 
 
 def _names(indicator: str) -> dict[int, str]:
@@ -35,34 +35,38 @@ def indicator_digests(policy: Policy) -> dict[str, str]:
     return {name: digest_of("pod", f"{name} {own}") for indicator in INDICATORS for name in _names(indicator).values()}
 
 
-def recorded_rows(goals: Goals, readings: Mapping[str, Reading]) -> Iterator[tuple[str, str, Floats]]:
+def recorded_rows(
+    workload_objectives: WorkloadObjectives, readings: Mapping[str, Reading]
+) -> Iterator[tuple[str, str, Floats]]:
     """Yield the name of a series, a pod and its samples."""
     for workload, reading in readings.items():
         if reading.cells is not None:
-            names = _names(goal_of(goals[workload]).indicator)
-            for pod, cells in zip(goals[workload].pods, reading.cells, strict=True):
+            names = _names(latency_of(workload_objectives[workload]).indicator)
+            for pod, cells in zip(workload_objectives[workload].pods, reading.cells, strict=True):
                 if np.isfinite(cells[:, VALUE]).any():
                     yield from ((name, pod, cells[:, layer]) for layer, name in names.items())
 
 
-class RecordedGoalReader:
-    """A `GoalReader` for a replay. `evaluate` returns the recorded series of a name."""
+class RecordedObjectiveReader:
+    """A `ObjectiveReader` for a replay. `evaluate` returns the recorded series of a name."""
 
     def __init__(self, policy: Policy, evaluate: Callable[[str, Floats], Sequence[Series]]) -> None:
         self._resolvers = NameResolvers(policy, Inventory())
         self._evaluate = evaluate
 
-    def read(self, goals: Goals, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
+    def read(self, workload_objectives: WorkloadObjectives, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
         """Return the readings by workload."""
         wanted = {
-            name for workload_goal in goals.values() for name in _names(goal_of(workload_goal).indicator).values()
+            name
+            for workload_objective in workload_objectives.values()
+            for name in _names(latency_of(workload_objective).indicator).values()
         }
         tables = {name: self._table(name, times) for name in wanted}
         found = {}
-        for workload, workload_goal in goals.items():
-            cells = np.zeros((len(workload_goal.pods), len(times), 3))
-            for layer, name in _names(goal_of(workload_goal).indicator).items():
-                cells[..., layer] = rows_of(workload_goal.pods, *tables[name])
+        for workload, workload_objective in workload_objectives.items():
+            cells = np.zeros((len(workload_objective.pods), len(times), 3))
+            for layer, name in _names(latency_of(workload_objective).indicator).items():
+                cells[..., layer] = rows_of(workload_objective.pods, *tables[name])
             found[workload] = Reading(cells, "the recording has no samples of it")
         return found
 

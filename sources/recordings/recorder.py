@@ -19,9 +19,9 @@ from policies.buoyancy.saturation import estimated_pressure
 from policies.feasibility.node_filters import ignored_resources
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.workload_names import full_names
+from policies.objectives.latency_objectives import find_objectives
 from policies.rules.registry import rules_for
 from policies.scope import workload_of
-from policies.slo.latency_objectives import find_goals
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import Action
 from policies.values.signals import Floats, Grid
@@ -42,13 +42,13 @@ from sources.recordings.objectives import indicator_digests, recorded_rows
 from sources.runtime import Clock
 from sources.signals.factory import open_load
 from sources.signals.grids import align_to_step, tabulate
+from sources.signals.objectives.latency import LatencyReader
+from sources.signals.objectives.latency_readings import in_force
 from sources.signals.prometheus.reader import QuerySource
 from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
 from sources.signals.queries import ThreadedQueryRunner, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
-from sources.signals.slo.latency import LatencyReader
-from sources.signals.slo.latency_readings import in_force
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
 
@@ -131,7 +131,7 @@ class MetricsServerSampler:
         self._windows = self._reader.latest(at).rate_windows
 
     def rate_windows(self, at: float) -> Mapping[str, float]:
-        """Return the windows that were found, and those of SLOs."""
+        """Return the windows that were found, and those of objectives."""
         return {**self._windows, **({} if self.beside is None else self.beside.rate_windows(at))}
 
     def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
@@ -360,9 +360,9 @@ class ClusterRecorder:
         """Return the samples of all policies' objectives in one line, by digest and pod."""
         values: dict[str, dict[str, object]] = {}
         for policy, reader, digests in self._latencies:
-            goals = in_force(find_goals(self.state.cluster, policy))
-            readings = reader.read(goals, times, whole=True)
-            for name, pod, row in recorded_rows(goals, readings):
+            workload_objectives = in_force(find_objectives(self.state.cluster, policy))
+            readings = reader.read(workload_objectives, times, whole=True)
+            for name, pod, row in recorded_rows(workload_objectives, readings):
                 values.setdefault(digests[name], {})[self.name_in_file(pod)] = row.astype(np.float32)
                 self._latency_series.add((digests[name], pod))
             for workload, reading in readings.items():

@@ -12,11 +12,11 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.signals import Grid, SignalHistory, Traces, UseHistory
 from sources.runtime import Clock
+from sources.signals.objectives.latency_readings import in_force, latency_of
 from sources.signals.prometheus.fail_fast import FailFastSource
 from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.prometheus.reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, InventoryProvider, NewestSampleReader, OpenReader, PodPressureReader
-from sources.signals.slo.latency_readings import goal_of, in_force
 from sources.signals.stores import SignalStore, StoringReader
 
 SENSITIVE_NEEDS: Final = (
@@ -60,14 +60,24 @@ class CombinedReader:
         began = self._clock.monotonic()
         inventory = self._inventory()
         load = self._load.history(at, span=span)
-        goals = in_force(inventory.goals)
+        workload_objectives = in_force(inventory.workload_objectives)
         if self._policy.signals.source == "kubelet":  # they have the pods' pressure themselves
-            goals = {name: workload_goal for name, workload_goal in goals.items() if goal_of(workload_goal).percentile}
-        if not (goals or self._policy.slos):
+            workload_objectives = {
+                name: workload_objective
+                for name, workload_objective in workload_objectives.items()
+                if latency_of(workload_objective).percentile
+            }
+        if not (workload_objectives or self._policy.slos):
             return load
-        self._asked = replace(inventory, goals=goals, age=inventory.age + self._clock.monotonic() - began)
+        self._asked = replace(
+            inventory, workload_objectives=workload_objectives, age=inventory.age + self._clock.monotonic() - began
+        )
         more = self._objectives.history(at, span=(len(load.times) - 1) * load.step)
-        sensitive = (name for name in more.unmeasured if name in goals and not goal_of(goals[name]).percentile)
+        sensitive = (
+            name
+            for name in more.unmeasured
+            if name in workload_objectives and not latency_of(workload_objectives[name]).percentile
+        )
         hints = {name: f"{SENSITIVE_NEEDS}: {more.unmeasured[name]}" for name in sensitive}
         # The objectives are laid over the times of the load, at which their samples are this much older.
         lag = float(load.times[-1] - more.times[-1])

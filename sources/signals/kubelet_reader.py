@@ -34,9 +34,9 @@ from sources.kubelet.polling import Answer, KubeletPoller
 from sources.kubelet.rates import WORKING_SET, Rates, RateWindow
 from sources.kubelet.summary import CPU_PRESSURE, CPU_USAGE, IO_PRESSURE
 from sources.signals.history import HistoryCache
+from sources.signals.objectives.latency_readings import in_force, latency_of, pressure_reading, rows_of, with_readings
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog, first_and_count
 from sources.signals.sample_log import SampleLog, evaluation_times, is_clock_set_back, timed_grid
-from sources.signals.slo.latency_readings import goal_of, in_force, pressure_reading, rows_of, with_readings
 
 _LOG: Final = logging.getLogger(__name__)
 KUBELETS: Final = "kubelets"  # the name under which failures are reported
@@ -132,16 +132,21 @@ class KubeletReader:
 
     def _with_sensitive(self, history: SignalHistory) -> SignalHistory:
         """Add the CPU pressure of the workloads whose objective it is. A summary does not count throttled time."""
-        goals = {
-            name: workload_goal
-            for name, workload_goal in in_force(self._inventory().goals).items()
-            if not goal_of(workload_goal).percentile
+        workload_objectives = {
+            name: workload_objective
+            for name, workload_objective in in_force(self._inventory().workload_objectives).items()
+            if not latency_of(workload_objective).percentile
         }
-        if not goals:
+        if not workload_objectives:
             return history
-        wanted = Inventory(pods={pod for workload_goal in goals.values() for pod in workload_goal.pods})
+        wanted = Inventory(
+            pods={pod for workload_objective in workload_objectives.values() for pod in workload_objective.pods}
+        )
         with_cpu_limit = {
-            name for workload_goal in goals.values() for name, pod in workload_goal.pods.items() if pod.limits[CPU]
+            name
+            for workload_objective in workload_objectives.values()
+            for name, pod in workload_objective.pods.items()
+            if pod.limits[CPU]
         }
         limited = Inventory(pods=with_cpu_limit)
         waits = self._traces(CPU_PRESSURE, history.times, wanted).use
@@ -149,14 +154,14 @@ class KubeletReader:
         cells = np.dstack([waits.values, waits.ages, np.full_like(waits.ages, self._window)])
         readings = {
             name: pressure_reading(
-                workload_goal,
-                rows_of(workload_goal.pods, waits.row, cells),
-                cores=rows_of(workload_goal.pods, use.row, use.values),
+                workload_objective,
+                rows_of(workload_objective.pods, waits.row, cells),
+                cores=rows_of(workload_objective.pods, use.row, use.values),
                 throttled=np.nan,
             )
-            for name, workload_goal in goals.items()
+            for name, workload_objective in workload_objectives.items()
         }
-        return with_readings(history, goals, readings)
+        return with_readings(history, workload_objectives, readings)
 
     def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
         """Return some nodes' rates between successive summaries."""

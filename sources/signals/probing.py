@@ -18,8 +18,8 @@ from policies.model.fields import duration_text, seconds
 from policies.model.policy import INTERVALS_PER_WINDOW, Policy, rate_window, with_rate_windows
 from policies.model.queries import fixed_ranges
 from policies.model.workload_names import measured_name
+from policies.objectives.evaluation import slo_matcher
 from policies.scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series, workload_of
-from policies.slo.evaluation import slo_matcher
 from policies.values.cluster import Node
 from policies.values.messages import RemarkCause, prefixed, with_cause
 from policies.values.pods import Phase, Pod
@@ -56,9 +56,9 @@ _CAUSES: Final = {Freshness.STALE: RemarkCause.STALE, Freshness.MISSING: RemarkC
 class Targets:
     """The objects that exist at time `at`, and the subset for which the queries should return series.
 
-    `expected` is keyed by `node`, `pod`, `workload`, and the query name of each SLO. Nothing is expected of the nodes
-    in `left_out`, nor of their pods. `by_node` has, under the same keys, the names that each node contributes. It holds
-    no pods, because sending 150,000 of them to the probing process takes seconds and 60 MiB.
+    `expected` is keyed by `node`, `pod`, `workload`, and the query name of each objective. Nothing is expected of the
+    nodes in `left_out`, nor of their pods. `by_node` has, under the same keys, the names that each node contributes. It
+    holds no pods, because sending 150,000 of them to the probing process takes seconds and 60 MiB.
 
     If there is a `sample` of pods, queries for the use of pods are checked for those alone. A service's `routine`
     check takes a smaller one. In a large cluster it runs no other query: the service sends those all the time, and

@@ -91,7 +91,7 @@ def pod_pressure_query(policy: Policy) -> str | None:
 
 
 def slo_queries(policy: Policy) -> dict[str, str]:
-    """Return the indicator and age queries of every SLO."""
+    """Return the indicator and age queries of every objective."""
     found: dict[str, str] = {}
     for slo in policy.slos:
         found[slo_name(slo.name)] = policy.signals.asked(slo.indicator)

@@ -8,7 +8,7 @@ from typing import Final, Protocol, runtime_checkable
 
 import numpy as np
 
-from policies.slo.latency_objectives import Goals
+from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.values.cluster import Node
 from policies.values.messages import RemarkCause, cause_of, with_cause
 from policies.values.pods import Pod
@@ -26,7 +26,7 @@ class SignalReader(Protocol):
         ...
 
     def history(self, at: float, *, span: float) -> SignalHistory:
-        """Return the node, pressure and SLO signals over `span` seconds, one column per step, oldest first.
+        """Return the node, pressure and objective signals over `span` seconds, one column per step, oldest first.
 
         The newest column is at `at`, or less than a step before it.
         """
@@ -103,12 +103,12 @@ class OpenReader(SignalReader, Protocol):
 class HistoryScope:
     """The part of a history that the caller needs.
 
-    The newest value of every node and the newest `slo_evaluations` values of every SLO are always read. `undecided`
-    receives those values and returns the objects whose full history is needed too. `moving` are the nodes
+    The newest value of every node and the newest `objective_evaluations` values of every objective are always read.
+    `undecided` receives those values and returns the objects whose full history is needed too. `moving` are the nodes
     whose load a recent move changes, so that no earlier value will do for them.
     """
 
-    slo_evaluations: int
+    objective_evaluations: int
     undecided: Callable[[SignalHistory], Undecided]
     moving: Collection[str] = ()
 
@@ -130,8 +130,9 @@ class Inventory:
 
     `age` is how many seconds ago the caller took the time that it asks about. They must not count as clock skew.
     `server_time` asks the API server for its time, before Prometheus' clock is blamed for any other delay.
-    `goals` are the objectives in one line that a history is to cover. With `only_new_pods`, a lack of their series
-    says nothing about the source. `bound` gives the pods on nodes, for a source that does not know where they run.
+    `workload_objectives` are the objectives in one line that a history is to cover. With `only_new_pods`, a lack of
+    their series says nothing about the source. `bound` gives the pods on nodes, for a source that does not know where
+    they run.
     """
 
     nodes: Mapping[str, Node] = field(default_factory=dict)
@@ -139,7 +140,7 @@ class Inventory:
     history: HistoryScope | None = None
     traces: TraceScope | None = None
     age: float = 0.0
-    goals: Goals = field(default_factory=dict)
+    workload_objectives: WorkloadObjectives = field(default_factory=dict)
     only_new_pods: bool = False
     bound: Callable[[], Iterable[Pod]] | None = field(default=None, compare=False)
     server_time: Callable[[], float | None] | None = field(default=None, compare=False)

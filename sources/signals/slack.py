@@ -1,4 +1,4 @@
-"""Poll a worker process for the minimum SLO slack of each node's pods.
+"""Poll a worker process for the minimum objective slack of each node's pods.
 
 A vector of 150,000 pod series is 16 MB, and decoding it holds the GIL for half a second, too long for a webhook to
 wait. A long-lived child therefore queries and decodes, and returns one number per node. A child that makes no
@@ -16,11 +16,11 @@ from functools import partial
 from itertools import chain, islice
 from typing import Any, Final, Protocol
 
-from policies.buoyancy.node_scores import NO_SLACKS, NodeSlacks, SloCompliance
+from policies.buoyancy.node_scores import NO_SLACKS, NodeSlacks, ObjectiveCompliance
 from policies.model.loading import dump
 from policies.model.policy import Policy
+from policies.objectives.evaluation import slo_matcher
 from policies.scope import workload_of
-from policies.slo.evaluation import slo_matcher
 from policies.values.pods import Pod
 from sources.runtime import Clock, SystemClock
 from sources.signals.reader import QueryErrorLog
@@ -49,7 +49,7 @@ class SlackWorker(Protocol):
 
 
 class SlackPoller:
-    """Polls a worker for SLO slack once per policy step, so that `newest` never blocks.
+    """Polls a worker for objective slack once per policy step, so that `newest` never blocks.
 
     By default, the worker is a child process.
 
@@ -124,7 +124,7 @@ class SlackPoller:
             self._end_child()
             self._troubles.tell("slack folding", f"the worker failed and will be restarted: {error}")
             return
-        objectives = {name: SloCompliance(*figures) for name, figures in answer["objectives"].items()}
+        objectives = {name: ObjectiveCompliance(*figures) for name, figures in answer["objectives"].items()}
         self._newest = NodeSlacks(
             any=answer["any"], verified=answer["verified"], objectives=objectives, workloads=answer.get("workloads", ())
         )
@@ -133,7 +133,7 @@ class SlackPoller:
         self._troubles.replace(answer["failures"])
 
     def _places(self) -> dict[Key, Place]:
-        """Return the node of each pod covered by an SLO, and the time from which its samples count.
+        """Return the node of each pod covered by an objective, and the time from which its samples count.
 
         Pods of one template share their label mapping, so selectors are evaluated once per template.
         """

@@ -1,4 +1,4 @@
-"""The worker process of `sources.signals.slack`: queries per-pod SLO series and returns the minimum slack per node.
+"""The worker process of `sources.signals.slack`: queries each pod's objectives, and returns each node's lowest slack.
 
 The first message has the policy. After it, `{"pods": …, "gone": …}` updates pod placements and `{"fold": at}` requests
 a result. With `"windows"`, it brings the rate windows, which the worker otherwise measures itself.
@@ -22,8 +22,8 @@ from policies.buoyancy.saturation import fresh_values
 from policies.model.loading import load
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.slos import Slo
-from policies.slo.evaluation import soft_limit
-from policies.slo.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit, samples_kept
+from policies.objectives.evaluation import soft_limit
+from policies.objectives.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit, samples_kept
 from policies.values.signals import Floats, Grid
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import QueryError
@@ -50,7 +50,7 @@ _MAX_PODS: Final = 5000
 
 
 class SlackColumns:
-    """Recent samples of one SLO, with a row per pod and a column per poll.
+    """Recent samples of one objective, with a row per pod and a column per poll.
 
     It keeps as many columns as the average needs, and reuses the rows of removed pods.
     """
@@ -172,17 +172,17 @@ class SlackColumns:
 
 
 def pod_slos(policy: Policy) -> tuple[Slo, ...]:
-    """Return the SLOs that are measured per pod."""
+    """Return the objectives that are measured per pod."""
     return tuple(slo for slo in policy.slos if slo.per == "pod")
 
 
 def polled_slos(policy: Policy, *, by_workload: bool) -> tuple[Slo, ...]:
-    """Return the SLOs that the worker queries. Messages refer to them by their index in this tuple."""
+    """Return the objectives that the worker queries. Messages refer to them by their index in this tuple."""
     return policy.slos if by_workload else pod_slos(policy)
 
 
 class SlackAggregator:
-    """Tracks pod placements and recent SLO samples, and aggregates their slack by node."""
+    """Tracks pod placements and recent objective samples, and aggregates their slack by node."""
 
     def __init__(self, policy: Policy, source: QuerySource, *, by_workload: bool = False) -> None:
         self._by_workload = by_workload
@@ -209,7 +209,7 @@ class SlackAggregator:
             self._columns[slo].place(pod, *place)
 
     def fold(self, at: float, *, windows: Mapping[str, float] | None = None) -> dict[str, Any]:
-        """Query every SLO and return the minimum average slack by node, and any errors."""
+        """Query every objective and return the minimum average slack by node, and any errors."""
         policy = with_rate_windows(self._given, self._sampling.windows(at) if windows is None else windows)
         self._signals = policy.signals
         self._queries = {
@@ -239,7 +239,7 @@ class SlackAggregator:
         return {**result, "workloads": _lowest_workloads(workloads)} if self._by_workload else result
 
     def _measured(self, slo: Slo, columns: SlackColumns, at: float, failures: dict[str, str]) -> Grid:
-        """Return an SLO's latest values.
+        """Return an objective's latest values.
 
         Its indicator and age queries run one after the other, because each response can take 150 MB to decode.
         """

@@ -14,7 +14,7 @@ from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, traits_named
 from sources.kube import listing
 from sources.kube.decode.fields import MalformedObject, decode_checked, name_of
-from sources.kube.report.slo_limits import TOLERANCES, decode_tolerances
+from sources.kube.report.objective_limits import TOLERANCES, decode_tolerances
 from sources.kube.workloads import assemble_cluster
 from sources.snapshots.coverage import why_partial
 from sources.snapshots.kubectl import CONTROLLERS, ERRORS, ObjectsByKind, Raw, field_at, mappings_at, text_at

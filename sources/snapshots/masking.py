@@ -4,8 +4,8 @@ Every name is replaced by a salted hash, so equal names stay equal: a selector s
 term its node. A different salt gives different hashes. Well-known Kubernetes names, numbers and trailing ordinals are
 kept.
 
-Free text and annotations that no rail reads are dropped. An eviction keeps its numbers and the name of a built-in
-rule, because the rails read them.
+Free text and annotations that no check reads are dropped. An eviction keeps its numbers and the name of a built-in
+rule, because the safety checks read them.
 """
 
 import hashlib
@@ -17,16 +17,16 @@ from functools import cache
 from typing import Any, Final
 
 from policies.drains.notices import VANISHING_SIGNS
-from policies.eviction.rails.pod import VETO_KEYS
+from policies.eviction.checks.pod import VETO_KEYS
 from policies.model.eviction import EmptyDirs
 from policies.model.loading import load_preset
-from policies.model.objectives import parse_goal
+from policies.model.objectives import parse_objective
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.catalog import RULE_TYPES
 from policies.plans.purposes.registry import PURPOSES
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
-from policies.rules.slo.backoff import service_keys
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
+from policies.rules.objectives.backoff import service_keys
 from policies.scope import KIND_MARKS, workload_of
 from policies.values.cluster import CLOSED_TAINT, SCALE
 from policies.values.control_plane import ROLE_LABELS, ROLE_MARKS, ROLES
@@ -85,7 +85,7 @@ _PROSE: Final = frozenset(
         "worst",
     }
 )
-_RULES: Final = frozenset({*RULE_TYPES, overloaded_nodes.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
+_RULES: Final = frozenset({*RULE_TYPES, saturated_nodes.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
 _CONSTANTS: Final = {
     "kind": _KINDS,
     "rule": _RULES,
@@ -171,7 +171,7 @@ _BELOW: Final = {
 }
 _NUMBER: Final = re.compile(r"[+-]?\d+")
 _ORDINAL: Final = re.compile(r"(.+)(-\d{1,4})")
-_READING: Final = re.compile(r"(p[\d.]+|CPU pressure) [\d.,]+( ms|%) against [\d.,]+%?")  # others name an SLO
+_READING: Final = re.compile(r"(p[\d.]+|CPU pressure) [\d.,]+( ms|%) against [\d.,]+%?")  # others name an objective
 _PARTS: Final = re.compile(r"([/+])")
 
 
@@ -215,7 +215,7 @@ def _prose(text: str, member: str) -> str:
     """Drop free text, but keep a latency or a one-line objective, which are only numbers."""
     if member == "objective":
         with suppress(ValueError):
-            return str(parse_goal(text))
+            return str(parse_objective(text))
     return text if not text or (member == "worst" and _READING.fullmatch(text)) else "masked"
 
 
@@ -301,7 +301,7 @@ class _Mask:
             return self.text(value)
         if key == LATENCY:
             with suppress(ValueError):
-                return str(parse_goal(value))
+                return str(parse_objective(value))
         if key == SAFE_VOLUMES:
             return ",".join(map(self.text, volume_names(value)))
         return value if value in {"true", "false"} or duration(value) else ""

@@ -9,7 +9,7 @@ from sources.kube.decode.fields import rfc3339, unix_seconds
 from sources.snapshots.kubectl import CONTROLLERS, ObjectsByKind, Raw, field_at, mappings_at, text_at
 
 REDACTED: Final = re.compile(r"\*\*\*|^[<\[]|(?i:^(?:redacted|hidden|x+(?:\.x+){3})$)")
-_ASSUMED_AGE: Final = 86400.0  # older than any rail asks a pod to be
+_ASSUMED_AGE: Final = 86400.0  # older than any safety check asks a pod to be
 _STATUS_TIMES: Final = frozenset({"startTime", "startedAt", "finishedAt", "lastTransitionTime"})
 _STATUS_DEPTH: Final = 5  # that of containerStatuses[0].state.running.startedAt
 

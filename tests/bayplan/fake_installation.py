@@ -13,7 +13,7 @@ from simulator.kube.rbac import rights_of
 from sources.kube.api import ApiResponse, Forbidden, NotFound, Unreachable
 from sources.kube.decode.fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
-from sources.kube.surge.fence import REACH
+from sources.kube.surge.admission_policy import REACH
 from sources.loopback import REMARKS_WITHHELD
 from tests.builders import NOW
 from tests.manifests import NAMESPACE, rendered
@@ -41,7 +41,7 @@ class FakeInstallation:
         self.named("ConfigMap", "bayplan-policy")["data"]["policy.yaml"] = text
         loaded = load(text, file="")
         digest = loaded.hash
-        self.fence_as(loaded.policy)
+        self.restrict_as(loaded.policy)
         self.readyz, self.metrics, self.forbidden = {"policyHash": digest}, FRESH, set()
         self.run = {"at": rfc3339(NOW), "policyHash": digest}
         self.pod = raw_pod("e", namespace=NAMESPACE, labels={"app.kubernetes.io/component": "scheduler"})
@@ -56,15 +56,15 @@ class FakeInstallation:
         """Return an object, to be changed in place."""
         return next(raw for raw in self.objects if (raw["kind"], raw["metadata"]["name"]) == (kind, name))
 
-    def fence(self, **expressions):
+    def admission_policy(self, **expressions):
         """Set variables of the admission policy `bayplan-reach`."""
         for variable in self.named("ValidatingAdmissionPolicy", REACH)["spec"]["variables"]:
             variable["expression"] = expressions.get(variable["name"], variable["expression"])
 
-    def fence_as(self, policy):
+    def restrict_as(self, policy):
         """Give the admission policy `bayplan-reach` the lists of a policy, as the chart does."""
         narrowed = "*" in policy.enforce and policy.scope.namespaces.include
-        self.fence(
+        self.admission_policy(
             protected=json.dumps(sorted({NAMESPACE, *policy.eviction.protected_namespaces})),
             enforced=json.dumps(narrowed or policy.enforce),
             drained=json.dumps(policy.drains.enforce),

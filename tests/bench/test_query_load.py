@@ -20,7 +20,7 @@ from sources.signals.reader import Inventory
 from tests.backfilled import Undated
 from tests.descheduler.site import Process, Site
 from tests.descheduler.surging import surge_rights
-from tests.goals import policy_with
+from tests.latency_objectives import policy_with
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]
 NODES = 50

@@ -9,9 +9,9 @@ import numpy as np
 
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import propose
-from descheduler.ledger.store import Ledger
+from descheduler.records.store import RecordList
+from policies.eviction.checks.order import SAFETY_CHECKS
 from policies.eviction.choosing import choose
-from policies.eviction.rails.order import RAILS
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
@@ -362,7 +362,7 @@ class Load:
 def decisions(snapshot, seed, *, rename=str, loaded=RECOMMENDED):
     """Return what the shipped preset decides about a copy of `full_snapshot(seed)`, in the original's names.
 
-    For each pod, that is every rail that refuses it and every node that can take it. For each of the rules' proposals,
+    For each pod, that is every check that refuses it and every node that can take it. For each of the rules' proposals,
     it is the candidates and the victim with its destination.
     """
     original, cluster = full_snapshot(seed).cluster, snapshot.cluster
@@ -374,7 +374,7 @@ def decisions(snapshot, seed, *, rename=str, loaded=RECOMMENDED):
         timed=lambda _: nullcontext(),
     )
     state = signals.score_destinations(
-        signals.evaluate(cluster, Ledger(records=snapshot.records, now=NOW), loaded), loaded
+        signals.evaluate(cluster, RecordList(records=snapshot.records, now=NOW), loaded), loaded
     )
     context = state.context(own_namespace="bayplan-system")
     found, occupancy, replacements = {}, Occupancy(context.view), Replacements(cluster)
@@ -383,13 +383,15 @@ def decisions(snapshot, seed, *, rename=str, loaded=RECOMMENDED):
             pod=pod, node=pod.node or "", rule="", reason="", workload=cluster.workload_of.get(pod.uid)
         )
         moves = candidate, replace(candidate, surge=True)
-        found["rails", names[pod.name]] = [{one.name for one in RAILS if one.check(move, context)} for move in moves]
+        found["rails", names[pod.name]] = [
+            {one.name for one in SAFETY_CHECKS if one.check(move, context)} for move in moves
+        ]
         rows = np.flatnonzero(run_predicates(replacements.of(pod), occupancy, among=~occupancy.rows.named(())).open)
         found["fits", names[pod.name]] = {names[occupancy.rows.nodes[row].name] for row in rows}
     proposals = propose(state, rules_for(state.policy), context=context)
     for one in proposals:
         found.setdefault(("proposed", one.rule), set()).update(names[each.pod.name] for each in one.candidates)
-    for outcome in choose(proposals, context, state.standings, state.troubled):
+    for outcome in choose(proposals, context, state.standings, state.recovering):
         if (victim := outcome.victim) is not None:
             found["victim", names[victim.candidate.pod.name]] = victim.candidate.surge, names.get(victim.destination)
     return found | {("rule", at): record.rule for at, record in enumerate(snapshot.records)}

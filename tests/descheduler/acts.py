@@ -5,10 +5,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
-from descheduler.ledger.store import Ledger, LedgerStore
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions
 from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.records.store import RecordList, RecordStore
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.pods import Pod
 from simulator.kube.server import ApiServer
@@ -39,19 +39,19 @@ class Process:
     verdicts: list[Refusal | None] = field(default_factory=list)
     stopping: bool = False
     outdated: bool = False
-    seen: list[tuple[Ledger, tuple[Victim, ...]]] = field(default_factory=list)
+    seen: list[tuple[RecordList, tuple[Victim, ...]]] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.api = self.server.connect(self.name)
         clock = self.server.clock
         terms = LeaseSettings(namespace="bayplan-system", holder=self.name)
         self.elector = Elector(self.api, terms, clock=clock)
-        self.keeper = LedgerStore(self.api, namespace="bayplan-system", writer=self.name, clock=clock)
+        self.keeper = RecordStore(self.api, namespace="bayplan-system", writer=self.name, clock=clock)
         self.elector.step()
 
-    def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+    def __call__(self, victim: Victim, *, record_list: RecordList, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Answer as the checks would, from a script; without one everybody may go."""
-        self.seen.append((ledger, done))
+        self.seen.append((record_list, done))
         return (self.verdicts.pop(0) if self.verdicts else None) or victim
 
     def act(self, *pods: Pod) -> tuple[EvictionAttempt, ...]:
@@ -68,7 +68,7 @@ class Process:
             draft=lambda victim: evicting.draft_record(victim, policy_hash="hash"),
         )
         deps = EvictionDependencies(
-            ledger_store=self.keeper,
+            record_store=self.keeper,
             leads=self.elector.leads,
             stopping=lambda: self.stopping,
             outdated=lambda: self.outdated,

@@ -18,10 +18,10 @@ def hot(**eviction: Any) -> Site:
 
 
 def refusals(process: Process, *, after: float = 0.0) -> dict[str, str]:
-    """Run a cycle and return the rail that refused each candidate, or each node that a limit holds."""
+    """Run a cycle and return the safety check that refused each candidate, or each node that a limit holds."""
     lines = process.run(after=after).decisions
     refused = (line for line in lines if line.kind is DecisionKind.REFUSED and (line.pod or line.holds_node))
-    return {line.pod.name if line.pod else str(line.node): line.rail for line in refused}
+    return {line.pod.name if line.pod else str(line.node): line.check for line in refused}
 
 
 def most_within(times: Iterable[float], window: float) -> int:

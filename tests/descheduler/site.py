@@ -7,11 +7,11 @@ from typing import Any
 
 from descheduler.cycle.cycle import Cycle
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ListedClusters
 from descheduler.plans.requests import PlanRequestQueue
 from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.records.store import RecordStore
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
@@ -173,13 +173,13 @@ class Process:
         self.metrics = Metrics()
         self.gate, self.queue = EvictionGate(), PlanRequestQueue()
         self.elector = Elector(api, LeaseSettings(namespace=OWN, holder=self.name), clock=site.clock)
-        self.keeper = LedgerStore(api, namespace=OWN, writer=f"{self.name}-{random.random()}", clock=site.clock)
+        self.keeper = RecordStore(api, namespace=OWN, writer=f"{self.name}-{random.random()}", clock=site.clock)
         self.cycle = Cycle(
             CycleDependencies(
                 api=api,
                 clusters=self.clusters or ListedClusters(api, site.clock),
                 signals=self._signals,
-                ledger_store=self.keeper,
+                record_store=self.keeper,
                 reporter=Reporter(api, namespace=OWN),
                 events=EventWriter(api, instance=self.name, clock=site.clock),
                 metrics=self.metrics,

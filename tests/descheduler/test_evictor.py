@@ -326,9 +326,9 @@ def test_accepted_and_observed_become_their_states() -> None:
     assert str(evictor.EvictionAnswer(AnswerKind.ACCEPTED)) == "201 accepted"
 
 
-@pytest.mark.parametrize(("rail", "kind"), [("paused", AnswerKind.NOT_CALLED), ("unreadable", AnswerKind.NOT_REACHED)])
-def test_controls_are_asked_before_the_call(server, put_pod, rail, kind):
-    answer = ApiEvictor(server, barred=lambda: None, halted=lambda _: Refusal(rail, "")).evict(put_pod())
+@pytest.mark.parametrize(("check", "kind"), [("paused", AnswerKind.NOT_CALLED), ("unreadable", AnswerKind.NOT_REACHED)])
+def test_controls_are_asked_before_the_call(server, put_pod, check, kind):
+    answer = ApiEvictor(server, barred=lambda: None, halted=lambda _: Refusal(check, "")).evict(put_pod())
 
     assert (answer.kind, verbs(server)) == (kind, ["get pods"])
 

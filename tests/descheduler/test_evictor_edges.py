@@ -84,7 +84,7 @@ def test_only_a_pod_without_a_node_is_deleted(server, fields, bound_meanwhile, k
     assert (delete_unbound(server, make_pod()).kind, is_going(server)) == (kind, kind is AnswerKind.ACCEPTED)
 
 
-def test_refusal_by_a_fence_names_it_and_is_not_retried_like_a_budgets():
+def test_refusal_by_an_admission_policy_names_it_and_is_not_retried_like_a_budgets():
     said = "ValidatingAdmissionPolicy 'bayplan-reach' with binding 'bayplan-reach' denied request: only undoing"
 
     answer = classify(Forbidden(403, message=f'pods "web" is forbidden: {said}'))

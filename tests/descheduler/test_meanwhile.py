@@ -1,4 +1,4 @@
-"""The world changes between the decision and the act: whatever a rail would have said, it says before the call."""
+"""The world changes between the decision and the act: whatever a check would have said, it says before the call."""
 
 import threading
 from collections.abc import Callable, Iterator
@@ -143,8 +143,8 @@ CHANGES: Final[dict[str, tuple[Change, str]]] = {
 
 
 @pytest.mark.parametrize("name", CHANGES)
-def test_what_a_rail_would_have_said_it_says_before_the_call(name: str) -> None:
-    change, rail = CHANGES[name]
+def test_what_a_check_would_have_said_it_says_before_the_call(name: str) -> None:
+    change, check = CHANGES[name]
     site = hot(fallBack="none", limits=[{"scope": "node", "max": 1, "window": "10m"}])
     process = site.process()
     # the ledger is listed first for the decision and then again for the act
@@ -154,7 +154,7 @@ def test_what_a_rail_would_have_said_it_says_before_the_call(name: str) -> None:
     (line,) = process.run().decisions
 
     assert (line.kind, site.evictions()) == (DecisionKind.REFUSED, [])
-    assert line.rail == rail, line.message
+    assert line.check == check, line.message
     assert not [raw for raw in site.server.all("evictionrecords") if raw["spec"]["writer"] != "another"]
 
 
@@ -169,7 +169,7 @@ def test_a_stateful_sets_pod_that_came_again_under_its_name_is_another_pod() -> 
 
     (line,) = process.run().decisions
 
-    assert (line.rail, site.evictions()) == ("eviction-api", [])
+    assert (line.check, site.evictions()) == ("eviction-api", [])
     assert "now has UID uid-again" in line.message
     assert site.records()["web-0"]["state"] == "Refused"
 
@@ -216,7 +216,7 @@ def test_waiting_for_a_budget_does_not_outlast_the_reason() -> None:
 
     (line,) = site.process().run().decisions
 
-    assert (line.kind, line.rail, site.witness.evicted) == (DecisionKind.REFUSED, "no-longer-proposed", {})
+    assert (line.kind, line.check, site.witness.evicted) == (DecisionKind.REFUSED, "no-longer-proposed", {})
     assert "current signals no longer justify it" in line.message
     assert site.records()["web-0"]["state"] == "Refused"
     assert site.clock.monotonic() < 120
@@ -232,7 +232,7 @@ def test_a_server_clock_that_is_set_back_keeps_no_reason_alive(jump: float) -> N
 
     (line,) = site.process().run().decisions
 
-    assert (line.kind, line.rail, site.witness.evicted) == (DecisionKind.REFUSED, "no-longer-proposed", {})
+    assert (line.kind, line.check, site.witness.evicted) == (DecisionKind.REFUSED, "no-longer-proposed", {})
     assert site.clock.monotonic() < 120
 
 
@@ -270,7 +270,7 @@ UNSEEN: Final = [name for name in CHANGES if not name.startswith(("another proce
 @pytest.mark.slow
 @pytest.mark.parametrize("name", UNSEEN)
 def test_no_silent_watch_hides_what_protects_the_victim(name: str, blind: Callable[[Site], Process]) -> None:
-    change, rail = CHANGES[name]
+    change, check = CHANGES[name]
     site = hot(fallBack="none", limits=[{"scope": "node", "max": 1, "window": "10m"}])
     process = blind(site)
     site.demands, site.signals = {}, site.measured()
@@ -279,7 +279,7 @@ def test_no_silent_watch_hides_what_protects_the_victim(name: str, blind: Callab
     (line,) = process.run().decisions
 
     assert (line.kind, site.evictions()) == (DecisionKind.REFUSED, [])
-    assert line.rail == rail, line.message
+    assert line.check == check, line.message
 
 
 def test_a_watch_that_is_only_behind_evicts_as_ever(blind: Callable[[Site], Process]) -> None:

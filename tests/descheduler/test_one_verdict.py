@@ -13,9 +13,9 @@ from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.plan import check
 from descheduler.solver.solution import Options
 from policies.buoyancy.expected_overload import RiskModel
+from policies.eviction.checks.order import under_plan
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.rails.order import under_plan
 from policies.eviction.reservations import reserve_destination
 from policies.eviction.verdict.destinations import destinations
 from policies.eviction.verdict.intents import CONSOLIDATE
@@ -119,7 +119,7 @@ def test_pod_may_go_back_after_an_hour():
     assert Scene(records=[came_from("n2", ago=3700)]).ranked("load") == ["n2", "n3"]
 
 
-def test_pending_pod_may_take_an_unmeasured_node_but_not_a_congested_one():
+def test_pending_pod_may_take_an_unmeasured_node_but_not_an_overloaded_one():
     def nodes(fault):
         scene = Scene(pods=[make_pod("api-0", node=None, workload="api")], **SPOILED[fault])
         return paper.eligible(build(under_plan(scene.context), measured=scene.measured), "api-0")
@@ -139,7 +139,7 @@ def test_pods_load_counts_whether_it_is_measured_or_requested(cores, repair, opt
 
 
 def test_optional_move_waits_while_its_node_is_about_to_be_relieved():
-    assert (Scene().ranked("optional", troubled=()), Scene().ranked("repair", troubled=())) == ([], ["n2", "n3"])
+    assert (Scene().ranked("optional", recovering=()), Scene().ranked("repair", recovering=())) == ([], ["n2", "n3"])
 
 
 def test_kept_room_is_the_last_resort_and_closed_to_optional_moves():
@@ -172,7 +172,7 @@ def test_assess_counts_only_holds_that_last():
             make_cluster([make_node("n1")], pods, [make_workload(wanted=len(pods))]),
             Policy.model_validate(SETTINGS | {"eviction": {"minReadyReplicas": 2}}),
         )
-        return [hold.rail for hold in mobility.holds]
+        return [hold.check for hold in mobility.holds]
 
     ready = make_replicas(nodes=["n1", "n1"])
     starting = make_pod("web-2", ready=False, created_at=NOW - 20)
@@ -279,7 +279,9 @@ def test_every_move_of_the_fast_model_passes_the_verdict(strategy, demands):
             ]
             context = make_situation(make_cluster(map(make_node, names), [own]), policy=policy, records=tuple(records))
             standings = make_standings(**dict(zip(names, (4 * self.load).tolist(), strict=True)))
-            found = destinations(make_candidate(own, cpu=self.use[pod] / 4), context, standings=standings, troubled=())
+            found = destinations(
+                make_candidate(own, cpu=self.use[pod] / 4), context, standings=standings, recovering=()
+            )
             passed.append(names[checked] in [one.node for one in found.ranked])
             super().evict(pod, checked=checked, **how)
 
@@ -298,7 +300,7 @@ def test_every_move_of_the_fast_model_passes_the_verdict(strategy, demands):
 
 
 @pytest.mark.parametrize(("others", "moves"), [(2.2, 1), (2.6, 0)])
-def test_fast_model_congests_no_destination(others, moves):
+def test_fast_model_overloads_no_destination(others, moves):
     history = ClusterHistory(
         allocatable=np.full((6, 1), 4.0),
         requests=np.full((7, 1), 0.1),

@@ -4,7 +4,7 @@ from descheduler.consolidation.problem import pose
 from descheduler.consolidation.survey import ConsolidationInput, Survey
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem.builder import build
-from policies.eviction.rails.order import under_plan
+from policies.eviction.checks.order import under_plan
 from policies.eviction.verdict.destinations import destinations
 from policies.eviction.verdict.intents import ForecastGain
 from policies.model.policy import Policy
@@ -54,10 +54,10 @@ class Scene:
         )
         self.measured = LoadMeasurements(standings=self.standings, use={"cpu": {self.pod.uid: 0.8}})
 
-    def ranked(self, kind, troubled=("n1",), **changes):
+    def ranked(self, kind, recovering=("n1",), **changes):
         """Return the destinations of a single move, the best first."""
         candidate = make_candidate(self.pod, **(SINGLE_MOVES[kind] | changes))
-        found = destinations(candidate, self.context, standings=self.standings, troubled=troubled)
+        found = destinations(candidate, self.context, standings=self.standings, recovering=recovering)
         return [one.node for one in found.ranked]
 
     def relief(self):

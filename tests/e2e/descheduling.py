@@ -32,8 +32,8 @@ CPU = {
 }
 
 
-def rails(cycle: CompletedCycle) -> dict[str, str]:
-    """Return the rail that refused each pod, by its app."""
+def checks(cycle: CompletedCycle) -> dict[str, str]:
+    """Return the safety check that refused each pod, by its app."""
     lines = (line for line in cycle.printed["decisions"] if line["pod"] and line["decision"] == "refused")
     return {line["pod"].split("/")[1].split("-")[0]: line["rail"] for line in lines}
 

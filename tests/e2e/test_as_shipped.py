@@ -267,7 +267,7 @@ def check_agreement_on_nodes(installation, way, status, assessment, page):
         "status": {one["node"]: one["resource"] for one in status["load"]["hot"]},
         "explain": {node: one["contested"] for node, one in standings.items() if one["congested"]},
         "assess": {one["node"]: one["resource"] for one in assessment["hotNow"]},
-        "page": {row.name: row.contested for row in rows if row.congested},
+        "page": {row.name: row.contested for row in rows if row.overloaded},
     }
 
     assert hot_nodes == {"status": HOT, "explain": surely_hot(way), "assess": HOT, "page": surely_hot(way)}

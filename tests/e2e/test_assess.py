@@ -96,17 +96,17 @@ def test_assess_finds_planted_troubles_and_none_in_a_healthy_cluster_and_never_w
         wait_until(lambda: answers(plane, proxied), "the Service to have its endpoint")
         healthy = assess("--past=30m")
         misplaced = plant_troubles(scene, pods, nodes)
-        troubled = assess()
+        recovering = assess()
 
     assert healthy["source"]["url"] == f"http://prometheus.{OWN}.svc:9090"
     assert [healthy[kind] for kind in ("overloaded", "misplaced", "stuck", "waiting")] == [[]] * 4
-    (overload,) = troubled["overloaded"]
+    (overload,) = recovering["overloaded"]
     assert (overload["node"], overload["seconds"]) == (hot, pytest.approx(HOUR, abs=600))
     assert overload["causes"][0]["workload"] == f"{scene.namespace}/search"
-    assert {one["pod"].partition("/")[2] for one in troubled["misplaced"]} == misplaced
-    assert [one["pod"] for one in troubled["stuck"]] == [f"{scene.namespace}/filler-{hot}"]
-    assert [one["pod"] for one in troubled["waiting"]] == [f"{scene.namespace}/large"]
-    assert troubled["estimate"]["overloadWith"] < troubled["estimate"]["overloadWithout"] / 2
+    assert {one["pod"].partition("/")[2] for one in recovering["misplaced"]} == misplaced
+    assert [one["pod"] for one in recovering["stuck"]] == [f"{scene.namespace}/filler-{hot}"]
+    assert [one["pod"] for one in recovering["waiting"]] == [f"{scene.namespace}/large"]
+    assert recovering["estimate"]["overloadWith"] < recovering["estimate"]["overloadWithout"] / 2
     assert plane.audit.writes(user=USER) == []
 
 

@@ -26,7 +26,7 @@ from tests.nodes.guide import readme_yaml
 
 pytestmark = pytest.mark.alone
 OTHERS = 298  # with them, the first two samples lack the last node
-FENCED_RIGHT = {"bayplan-extender-nominate", "bayplan-reach", "bayplan-reach-extender-nominate"}
+RESTRICTED_RIGHT = {"bayplan-extender-nominate", "bayplan-reach", "bayplan-reach-extender-nominate"}
 LEAVING = {"key": "karpenter.sh/disrupted", "effect": "PreferNoSchedule"}
 NOMINATIONS = "bayplan_extender_nominations_total"
 # An idle kube-scheduler retries a pod within milliseconds, so the third sample may bring its node before the extender
@@ -42,7 +42,7 @@ def right_to_nominate(scene: Scene) -> Iterator[None]:
 
     values = {"layout": "control-plane-host", "enforce": [scene.namespace]}
     chart = render(**values, extender={"nominate": True})
-    manifests = yaml.safe_dump_all(raw for (_, _, name), raw in chart.items() if name in FENCED_RIGHT)
+    manifests = yaml.safe_dump_all(raw for (_, _, name), raw in chart.items() if name in RESTRICTED_RIGHT)
     scene.plane.kubectl("apply", "-f", "-", given=manifests)
     try:
         wait_until(has_right, "the right to nominate")

@@ -68,7 +68,7 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
     installation.wait_for_policy()
     wait_for_probe(installation, "evictions are held")
     with subtests.test("the webhook may change only the caBundle and its path"):
-        check_fence(installation.cluster.plane)
+        check_admission_policy(installation.cluster.plane)
     with subtests.test("the replicas are on different nodes, and one may leave at a time"):
         check_budget(installation.api)
     with subtests.test("the descheduler's evictions are not sent"), connect(installation, "descheduler") as api:
@@ -245,7 +245,7 @@ def check_budget(api):
     assert (len({pod["spec"]["nodeName"] for pod in pods}), budget["status"]["disruptionsAllowed"]) == (2, 1)
 
 
-def check_fence(plane):
+def check_admission_policy(plane):
     (entry,) = plane.admin.get(CONFIGURATION)["webhooks"]
     client = entry["clientConfig"]
     changes = (

@@ -63,7 +63,7 @@ def viewer(plane):
 
 
 def set_up(placing):
-    """Put three replicas under a closed PDB on an oversubscribed node, and start extender and scheduler."""
+    """Put three replicas under a closed PDB on a saturated node, and start extender and scheduler."""
     scene, plane = placing.scene, placing.scene.plane
     (hot,) = scene.nodes(1)
     placing.measure(hot, cpu=1.2)

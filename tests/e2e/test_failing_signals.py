@@ -80,14 +80,14 @@ class Rig:
     def would_evict(self, pods: set[str]) -> None:
         """Wait until these pods are candidates, refused only because the policy is paused."""
         wait_until(
-            lambda: {name for name, rail in self.refusals().items() if rail == "paused"} >= pods,
+            lambda: {name for name, check in self.refusals().items() if check == "paused"} >= pods,
             f"{sorted(pods)} to be refused for the pause",
             timeout=90,
             seen=lambda: self.services.report().get("lastRun"),
         )
 
     def refusals(self) -> dict[str, str]:
-        """Return the rail that refused each pod (or, without a pod, each node) in the last cycle."""
+        """Return the safety check that refused each pod (or, without a pod, each node) in the last cycle."""
         lines = self.services.report().get("lastRun", {}).get("decisions", [])
         return {line.get("pod", line.get("node", "")).rpartition("/")[2]: line.get("rail", "") for line in lines}
 

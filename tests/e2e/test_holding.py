@@ -14,7 +14,7 @@ from launching.cluster_objects import PODS
 from tests.e2e.placing import Placing, going, priority, use_of
 from tests.e2e.services import Extender
 
-CONGESTED = 0.95
+OVERLOADED = 0.95
 HOLD = 4.0
 
 
@@ -23,7 +23,7 @@ def test_waiting_pods_are_woken_by_a_sample_that_shows_room(
 ) -> None:
     freed, other = placing.scene.nodes(2)
     # No regular poll comes during the test: the extender must poll early because pods wait.
-    extender = _congested(placing, freed, other, step="10m", staleAfter="30m")
+    extender = _overloaded(placing, freed, other, step="10m", staleAfter="30m")
     names = [f"web-{number}" for number in range(3)]
     for name in names:
         placing.pod(name)
@@ -45,14 +45,14 @@ def test_waiting_pods_are_woken_by_a_sample_that_shows_room(
     assert own["metadata"]["annotations"]["bayplan.dev/woken-at"]
 
 
-def test_pod_binds_after_max_hold_when_congestion_does_not_end(
+def test_pod_binds_after_max_hold_when_overload_does_not_end(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
     nodes = placing.scene.nodes(2)
     for name in nodes:  # easy prey, were the refusals of the kind that preemption looks at
         spec = {"nodeName": name, "priorityClassName": priority(placing, "low")}
         placing.scene.pod(f"low-on-{name}", PodShape(spec=spec))
-    extender = _congested(placing, *nodes, hold=f"{HOLD:.0f}s")
+    extender = _overloaded(placing, *nodes, hold=f"{HOLD:.0f}s")
     created = time.time()
 
     placing.pod("web", priorityClassName=priority(placing, "high"))
@@ -65,9 +65,9 @@ def test_pod_binds_after_max_hold_when_congestion_does_not_end(
     assert going(pod_observer) == set()
 
 
-def _congested(placing: Placing, *nodes: str, hold: str = "5m", **signals: object) -> Extender:
+def _overloaded(placing: Placing, *nodes: str, hold: str = "5m", **signals: object) -> Extender:
     for name in nodes:
-        placing.measure(name, cpu=CONGESTED)
+        placing.measure(name, cpu=OVERLOADED)
     # With a long step the first poll counts, so it must find them.
     sample = f'{use_of("cpu")}{{instance="{nodes[-1]}:9100"}}'
     wait_until(lambda: placing.prometheus.value(sample), "the samples of the nodes")

@@ -105,7 +105,9 @@ def test_narrowed_reads_give_the_values_of_whole_ones(url, preset, server, spare
     inventory = Inventory(
         nodes={**INVENTORY.nodes, **{f"spare-{at}": make_node(f"spare-{at}") for at in range(spare)}},
         pods={"default/web-0", "default/web-1", "default/web-2"},
-        history=HistoryScope(slo_evaluations=1, undecided=lambda _: Undecided(resources={"cpu": {"n1"}}, slos={})),
+        history=HistoryScope(
+            objective_evaluations=1, undecided=lambda _: Undecided(resources={"cpu": {"n1"}}, slos={})
+        ),
         traces=TraceScope(nodes={"n1"}, pods={"default/web-1"}),
     )
 
@@ -162,7 +164,9 @@ def test_the_default_preset_measures_the_working_set_of_pods_and_nodes(url, inst
     inventory = Inventory(
         nodes={name: make_node(name, addresses=(NODES.get(name, name),), allocatable=room) for name in names},
         pods=set(CORES),
-        history=HistoryScope(slo_evaluations=1, undecided=lambda _: Undecided(resources={"memory": {"n1"}}, slos={})),
+        history=HistoryScope(
+            objective_evaluations=1, undecided=lambda _: Undecided(resources={"memory": {"n1"}}, slos={})
+        ),
     )
     shares = {node: sum(cores for place, cores in PODS.values() if place == node) / 8 for node in NODES}
 

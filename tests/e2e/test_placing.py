@@ -1,4 +1,4 @@
-"""Where the real kube-scheduler puts pods when it asks the extender: congestion, staleness, spread."""
+"""Where the real kube-scheduler puts pods when it asks the extender: overload, staleness, spread."""
 
 from controlplane.objects import NodeShape, PodShape
 from controlplane.waiting import wait_until
@@ -6,14 +6,14 @@ from tests.e2e.placing import Placing
 from tests.e2e.scenes import node_of
 
 # A node with less than a tenth of its contested resource left takes no new pods: 0.95 is over that, 0.42 far from it.
-CONGESTED = 0.95
+OVERLOADED = 0.95
 MODERATE = 0.42
 HOST = "kubernetes.io/hostname"
 
 
-def test_congested_node_gets_no_pods_until_its_signals_are_stale(placing: Placing) -> None:
+def test_overloaded_node_gets_no_pods_until_its_signals_are_stale(placing: Placing) -> None:
     hot, cold, cool = placing.scene.nodes(3)
-    placing.measure(hot, cpu=CONGESTED)
+    placing.measure(hot, cpu=OVERLOADED)
     placing.measure(cold, cpu=0.1)
     placing.measure(cool, cpu=0.6)
     extender = placing.start(placing.policy(signals={"staleAfter": "10s"}), measured=3)

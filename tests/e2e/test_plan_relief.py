@@ -1,4 +1,4 @@
-"""A congested node whose biggest taker fits nowhere by itself is relieved by a plan that makes room for it."""
+"""An overloaded node whose biggest taker fits nowhere by itself is relieved by a plan that makes room for it."""
 
 from collections.abc import Callable
 from typing import Any

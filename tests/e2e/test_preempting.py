@@ -19,7 +19,7 @@ HOLD = 6.0
 PRESSED = 0.97
 
 
-def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_congested(
+def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_overloaded(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
     nodes = placing.scene.nodes(3)

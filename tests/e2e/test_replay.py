@@ -1,4 +1,4 @@
-"""Recordings of a real control plane and Prometheus, replayed under two policies that differ in one rail."""
+"""Recordings of a real control plane and Prometheus, replayed under two policies that differ in one safety check."""
 
 import json
 import signal
@@ -22,7 +22,7 @@ def bayplan(line):
 
 
 def set_up(placing):
-    """Put three replicas on an oversubscribed node beside an idle one; return the policy, the largest pod and nodes."""
+    """Put three replicas on a saturated node beside an idle one; return the policy, the largest pod and nodes."""
     scene = placing.scene
     (hot,) = scene.nodes(1)
     deployment = objects.deployment("web", 3, scene.here(PodShape(annotations={"example.org/note": "private"})))

@@ -202,7 +202,7 @@ def test_token_of_no_pod_is_kept_to_heartbeats_and_its_accounts_pods(server):
         assert "only its own pod" in server.refusal(api, TABLE["wake pods"], "bayplan-descheduler-0")
 
 
-def test_charts_fences_refuse_nobody_else_even_of_a_similar_name(server):
+def test_charts_admission_policies_refuse_nobody_else_even_of_a_similar_name(server):
     other = "bayplan-descheduler-and-bayplan-scheduler-and-bayplan-webhook-deployer"
     server.plane.kubectl(
         "create", "clusterrolebinding", "other", "--clusterrole=cluster-admin", f"--serviceaccount={NAMESPACE}:{other}"

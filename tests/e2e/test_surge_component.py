@@ -42,7 +42,7 @@ def no_pod_starts(cluster):
         cluster.kubectl("uncordon", every_node)
 
 
-def test_fence_comes_with_surges_and_the_rights_follow_the_scope():
+def test_admission_policy_comes_with_surges_and_the_rights_follow_the_scope():
     off, on = render(**OFF), render(**ON)
     scoped = render(**merged(ON, {"policy": {"scope": {"namespaces": {"include": ["shop"]}}}}))
 
@@ -86,7 +86,7 @@ def run_hook(cluster, hooks, name):
     return CliRunner().invoke(main, [*job["containers"][0]["args"], f"--kubeconfig={config}"])
 
 
-def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_replacement(cluster):
+def test_admission_policy_admits_no_more_than_it_says_and_uninstalling_costs_only_the_replacement(cluster):
     admin, config = cluster.admin, cluster.admin_kubeconfig
     helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
     web = admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 2))
@@ -168,7 +168,7 @@ def test_fence_admits_no_more_than_it_says_and_uninstalling_costs_only_the_repla
     assert ready() == before
 
 
-def test_fence_admits_the_deletion_of_only_a_detached_pod_without_a_replica_set(cluster):
+def test_admission_policy_admits_the_deletion_of_only_a_detached_pod_without_a_replica_set(cluster):
     admin, config = cluster.admin, cluster.admin_kubeconfig
     helm("install", "bayplan", CHART, "--create-namespace", "--no-hooks", values=ON, kubeconfig=config)
     spec = {"containers": [{"name": "app", "image": "app"}], "schedulerName": "nobody"}

@@ -91,7 +91,7 @@ def test_installation_observes_and_then_follows_its_values(server, checkout):
     expect(server, {"evict", "detach", "evict out of scope", "detach out of scope"})
 
 
-def test_what_the_chart_no_longer_renders_is_fenced_and_then_removed(server, checkout):
+def test_what_the_chart_no_longer_renders_is_restricted_and_then_removed(server, checkout):
     def has_role():
         eviction = {"verb": "create", "resource": "pods", "subresource": "eviction"}
         return is_allowed(server.plane, "bayplan-descheduler", namespace="blog", **eviction)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.scenarios.slo.requests.without_cause import assert_that_hardly_anything_moves
+from tests.scenarios.objectives.requests.without_cause import assert_that_hardly_anything_moves
 
 
 @pytest.mark.promtool

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from extender.caches import CompiledPolicy, CompiledPolicyCache, LedgerCache
+from extender.caches import CompiledPolicy, CompiledPolicyCache, RecordCache
 from extender.handler import ExtenderHandler, HandlerState
 from extender.http.codec import Victims, score_line
 from extender.http.packed_names import NodeTable
@@ -17,7 +17,7 @@ from policies.values.signals import NodeStanding
 from simulator.clock import ManualClock
 from tests.policies.placement.cases import OWN_NAMESPACE, make_ratings, make_standing
 
-CONGESTED = make_standing("n1", -0.5)
+OVERLOADED = make_standing("n1", -0.5)
 ONE_VICTIM = {"n1": Victims(("a",), 0, {})}
 
 
@@ -79,7 +79,7 @@ def make_state(
     return HandlerState(
         compiled_policies=CompiledPolicyCache(compiled),
         nodes=fleet,
-        ledger=LedgerCache(),
+        record_cache=RecordCache(),
         waiting_pods=WaitingPods(),
         clock=clock or ManualClock(),
     )

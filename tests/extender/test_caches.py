@@ -4,7 +4,7 @@ import threading
 
 import pytest
 
-from extender.caches import LedgerCache, PodAndNodeCache
+from extender.caches import PodAndNodeCache, RecordCache
 from policies.buoyancy.assumed_load import PodTransition
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
@@ -132,39 +132,39 @@ REPLICAS = WorkloadRef("ReplicaSet", "default", "web-7d4")
 
 
 def test_a_record_is_found_by_workload_and_by_controller() -> None:
-    ledger = LedgerCache()
+    record_cache = RecordCache()
     record = make_record(controller=REPLICAS)
 
-    ledger.put(record)
+    record_cache.put(record)
 
-    assert ledger.of([WEB]) == ledger.of([REPLICAS]) == (record,)
-    assert ledger.of([WorkloadRef("Deployment", "default", "other")]) == ()
+    assert record_cache.of([WEB]) == record_cache.of([REPLICAS]) == (record,)
+    assert record_cache.of([WorkloadRef("Deployment", "default", "other")]) == ()
 
 
 def test_a_changed_record_takes_the_place_of_the_old_one() -> None:
-    ledger = LedgerCache()
-    ledger.put(make_record())
+    record_cache = RecordCache()
+    record_cache.put(make_record())
     refused = make_record(state=RecordState.REFUSED)
 
-    ledger.put(refused)
+    record_cache.put(refused)
 
-    assert ledger.of([WEB]) == (refused,)
-    assert ledger.all() == (refused,)
+    assert record_cache.of([WEB]) == (refused,)
+    assert record_cache.all() == (refused,)
 
 
 def test_a_record_that_changes_is_never_gone_meanwhile() -> None:
-    ledger, stop, missed = LedgerCache(), threading.Event(), threading.Event()
-    ledger.put(make_record())
+    record_cache, stop, missed = RecordCache(), threading.Event(), threading.Event()
+    record_cache.put(make_record())
 
     def read() -> None:
         while not stop.is_set():
-            if not ledger.of([WEB]):
+            if not record_cache.of([WEB]):
                 missed.set()
 
     reader = threading.Thread(target=read)
     reader.start()
     for state in (RecordState.ACCEPTED, RecordState.INTENT) * 3000:
-        ledger.put(make_record(state=state))
+        record_cache.put(make_record(state=state))
     stop.set()
     reader.join()
 
@@ -172,32 +172,32 @@ def test_a_record_that_changes_is_never_gone_meanwhile() -> None:
 
 
 def test_a_record_whose_controller_becomes_known_moves() -> None:
-    ledger = LedgerCache()
-    ledger.put(make_record(controller=WorkloadRef("ReplicaSet", "default", "old")))
+    record_cache = RecordCache()
+    record_cache.put(make_record(controller=WorkloadRef("ReplicaSet", "default", "old")))
     now = make_record(controller=REPLICAS)
 
-    ledger.put(now)
+    record_cache.put(now)
 
-    assert ledger.of([WEB]) == ledger.of([REPLICAS]) == (now,)
-    assert ledger.of([WorkloadRef("ReplicaSet", "default", "old")]) == ()
+    assert record_cache.of([WEB]) == record_cache.of([REPLICAS]) == (now,)
+    assert record_cache.of([WorkloadRef("ReplicaSet", "default", "old")]) == ()
 
 
 def test_a_deleted_record_is_gone_and_others_stay() -> None:
-    ledger = LedgerCache()
+    record_cache = RecordCache()
     stays = make_record("u2")
-    ledger.put(make_record("u1"))
-    ledger.put(stays)
+    record_cache.put(make_record("u1"))
+    record_cache.put(stays)
 
-    ledger.remove("u1")
-    ledger.remove("never-seen")
+    record_cache.remove("u1")
+    record_cache.remove("never-seen")
 
-    assert ledger.of([WEB]) == (stays,)
+    assert record_cache.of([WEB]) == (stays,)
 
 
 def test_a_record_about_a_bare_pod_steers_no_workload() -> None:
-    ledger = LedgerCache()
+    record_cache = RecordCache()
 
-    ledger.put(make_record(workload=None))
-    ledger.remove("u1")
+    record_cache.put(make_record(workload=None))
+    record_cache.remove("u1")
 
-    assert ledger.all() == ()
+    assert record_cache.all() == ()

@@ -11,7 +11,7 @@ from extender.gauges import MOST_NODES, Gauges
 from extender.replica_state import ReplicaState
 from extender.scores.cache import Readings
 from extender.waiting.pods import PlanWait
-from policies.buoyancy.node_scores import NodeSlacks, SloCompliance
+from policies.buoyancy.node_scores import NodeSlacks, ObjectiveCompliance
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.plans import PlanSlot
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
@@ -95,7 +95,7 @@ def test_nodes_loads_pods_and_sleepers_are_counted(memory: ReplicaState) -> None
 def test_nodes_tell_what_the_product_is_named_after(memory: ReplicaState) -> None:
     memory.cache.nodes["n2"] = make_node("n2")
     history = make_history({"n1": {"cpu": 0.75}})
-    slacks = NodeSlacks(any={"n1": 0.1}, objectives={"p99": SloCompliance(slack=-0.5, compliance=0.75)})
+    slacks = NodeSlacks(any={"n1": 0.1}, objectives={"p99": ObjectiveCompliance(slack=-0.5, compliance=0.75)})
     memory.scores.take(Readings(history=history, slacks=slacks), now=NOW)
 
     assert value(memory, "extender_node_buoyancy", node="n1", verb="filter") == pytest.approx(0.25)
@@ -152,8 +152,8 @@ def test_changes_of_the_policy_are_counted_by_result(
 
 def test_records_and_the_deschedulers_totals_are_told(memory: ReplicaState) -> None:
     moved = Verification(landing=Landing.MOVED)
-    memory.ledger.put(make_record("u1", state=RecordState.ACCEPTED, verification=moved))
-    memory.ledger.put(make_record("u2", state=RecordState.ACCEPTED, verification=moved))
+    memory.records.put(make_record("u1", state=RecordState.ACCEPTED, verification=moved))
+    memory.records.put(make_record("u2", state=RecordState.ACCEPTED, verification=moved))
     totals = {"refusals/pdb": 4, "evictions/buoyancy/Accepted": 2}
     memory.reports.put(decode_totals({"status": {"totals": totals}}))
 
@@ -194,10 +194,10 @@ def test_a_report_without_totals_has_none() -> None:
 
 
 def test_the_oldest_move_without_an_outcome_is_exported(memory: ReplicaState) -> None:
-    memory.ledger.put(make_record(name="ended", at=NOW - 900))
+    memory.records.put(make_record(name="ended", at=NOW - 900))
     assert value(memory, "descheduler_oldest_open_move_timestamp_seconds") is None
 
-    memory.ledger.put(make_record(name="unanswered", at=NOW - 600, state=RecordState.UNKNOWN))
-    memory.ledger.put(make_record(name="asking", at=NOW - 1, state=RecordState.INTENT))
+    memory.records.put(make_record(name="unanswered", at=NOW - 600, state=RecordState.UNKNOWN))
+    memory.records.put(make_record(name="asking", at=NOW - 1, state=RecordState.INTENT))
 
     assert value(memory, "descheduler_oldest_open_move_timestamp_seconds") == NOW - 600

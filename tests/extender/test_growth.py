@@ -39,10 +39,10 @@ def test_fc_087_pods_nodes_workloads_and_records_that_are_gone_are_forgotten(
     clock.advance(900.0)
     memory.scores.age(now=clock.now())
 
-    cache, ledger = memory.cache, memory.ledger
+    cache, record_cache = memory.cache, memory.records
     assert (list(cache.nodes), len(cache), cache.requested()) == (["n1"], 0, {})
     assert cache._turns == {}
-    assert (ledger._by_name, ledger._by_owner) == ({}, {})
+    assert (record_cache._by_name, record_cache._by_owner) == ({}, {})
     computed = memory.scores._computed
     assert computed is not None
     assert computed.standings.nodes == ("n1",)

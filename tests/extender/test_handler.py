@@ -23,7 +23,7 @@ from policies.values.plans import PlanSlot
 from policies.values.pods import Owner
 from simulator.clock import ManualClock
 from tests.builders import GIB, NOW, make_node, make_pod, make_resources
-from tests.extender.fakes import CONGESTED, ONE_VICTIM, FakeNodes, make_state, retune
+from tests.extender.fakes import ONE_VICTIM, OVERLOADED, FakeNodes, make_state, retune
 from tests.extender.scores.polled import make_memory
 from tests.policies.eviction_records import make_record
 from tests.policies.placement.cases import make_standing
@@ -47,7 +47,7 @@ class ChangingNodes(FakeNodes):
 
 
 def test_a_pod_refused_everywhere_waits_for_max_hold_and_no_longer(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([CONGESTED], clock=clock, max_refused_nodes=1.0))
+    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
 
     assert judge.filter(POD, ["n1"]).passed == []
     clock.advance(299)
@@ -57,7 +57,7 @@ def test_a_pod_refused_everywhere_waits_for_max_hold_and_no_longer(clock: Manual
 
 
 def test_a_pod_refused_while_its_node_came_free_is_woken_at_once(clock: ManualClock) -> None:
-    state = make_state([CONGESTED], clock=clock, max_refused_nodes=1.0)
+    state = make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0)
     nodes = ChangingNodes(state.nodes.ratings, Ratings())
     judge = ExtenderHandler(replace(state, nodes=nodes))
 
@@ -67,8 +67,8 @@ def test_a_pod_refused_while_its_node_came_free_is_woken_at_once(clock: ManualCl
     assert state.nudged.is_set()
 
 
-def test_a_pod_refused_by_nodes_that_stay_congested_is_not_woken(clock: ManualClock) -> None:
-    state = make_state([CONGESTED], clock=clock, max_refused_nodes=1.0)
+def test_a_pod_refused_by_nodes_that_stay_overloaded_is_not_woken(clock: ManualClock) -> None:
+    state = make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0)
 
     ExtenderHandler(state).filter(POD, ["n1"])
 
@@ -76,7 +76,7 @@ def test_a_pod_refused_by_nodes_that_stay_congested_is_not_woken(clock: ManualCl
 
 
 def test_a_hold_counts_from_the_pods_own_condition_if_that_is_older(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([CONGESTED], clock=clock, max_refused_nodes=1.0))
+    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
 
     # Its time is cut to whole seconds: it may have been refused up to a second later.
     assert judge.filter(make_pod(node=None, unschedulable_since=NOW - 300), ["n1"]).passed == []
@@ -84,7 +84,7 @@ def test_a_hold_counts_from_the_pods_own_condition_if_that_is_older(clock: Manua
 
 
 def test_setting_the_clock_back_does_not_lengthen_a_hold(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([CONGESTED], clock=clock, max_refused_nodes=1.0))
+    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
     judge.filter(POD, ["n1"])
 
     clock.jump(-10_000)
@@ -94,7 +94,7 @@ def test_setting_the_clock_back_does_not_lengthen_a_hold(clock: ManualClock) -> 
 
 
 def test_a_pod_whose_list_buoyancy_emptied_preempts_nobody_until_its_hold_is_over(clock: ManualClock) -> None:
-    state = make_state([CONGESTED, make_standing("n2", 0.5)], clock=clock, max_refused_nodes=1.0)
+    state = make_state([OVERLOADED, make_standing("n2", 0.5)], clock=clock, max_refused_nodes=1.0)
     judge = ExtenderHandler(state)
     judge.filter(POD, ["n1"])
     elsewhere = {"n2": Victims(("b",), 0, {})}
@@ -108,7 +108,7 @@ def test_a_pod_whose_list_buoyancy_emptied_preempts_nobody_until_its_hold_is_ove
 
 
 def test_a_pod_that_got_a_node_meanwhile_may_preempt(clock: ManualClock) -> None:
-    state = make_state([CONGESTED, make_standing("n2", 0.5)], clock=clock, max_refused_nodes=1.0)
+    state = make_state([OVERLOADED, make_standing("n2", 0.5)], clock=clock, max_refused_nodes=1.0)
     judge = ExtenderHandler(state)
     judge.filter(POD, ["n1"])
     judge.filter(POD, ["n2"])
@@ -117,7 +117,7 @@ def test_a_pod_that_got_a_node_meanwhile_may_preempt(clock: ManualClock) -> None
 
 
 def test_on_a_full_cluster_the_hold_begins_with_the_first_vetoed_preemption(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([CONGESTED], clock=clock))
+    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock))
 
     assert judge.preempt(POD, ONE_VICTIM).kept == ()
     clock.advance(299)
@@ -127,7 +127,7 @@ def test_on_a_full_cluster_the_hold_begins_with_the_first_vetoed_preemption(cloc
 
 
 def test_scores_that_are_simply_the_nodes_own_are_given_as_they_are_written() -> None:
-    judge = ExtenderHandler(make_state([CONGESTED, make_standing("n2", 0.5)]))
+    judge = ExtenderHandler(make_state([OVERLOADED, make_standing("n2", 0.5)]))
 
     lines = judge.lines(POD, ["n2", "n1"])
 
@@ -139,7 +139,7 @@ def test_scores_that_are_simply_the_nodes_own_are_given_as_they_are_written() ->
 
 def test_victims_count_with_their_use_and_priority() -> None:
     nodes = FakeNodes(uses={"a": 0.7, "b": 0.7}, priorities={"a": 5, "b": 9})
-    judge = ExtenderHandler(make_state([CONGESTED, make_standing("n2", -0.5)], nodes=nodes))
+    judge = ExtenderHandler(make_state([OVERLOADED, make_standing("n2", -0.5)], nodes=nodes))
 
     kept = judge.preempt(POD, {"n1": Victims(("a",), 0, {"a": 10}), "n2": Victims(("b",), 0, {})}).kept
 
@@ -148,7 +148,7 @@ def test_victims_count_with_their_use_and_priority() -> None:
 
 def test_a_workload_is_kept_off_the_node_it_was_evicted_from(clock: ManualClock) -> None:
     state = make_state(clock=clock)
-    state.ledger.put(make_record(at=NOW - 599))
+    state.records.put(make_record(at=NOW - 599))
     judge = ExtenderHandler(state)
 
     assert judge.filter(POD, ["n1", "n2"]).refused == {Reason.STEERING: ["n1"]}
@@ -159,14 +159,14 @@ def test_a_workload_is_kept_off_the_node_it_was_evicted_from(clock: ManualClock)
 @pytest.mark.parametrize("state", [RecordState.REFUSED, RecordState.OBSERVED])
 def test_what_was_not_evicted_does_not_steer(state: RecordState) -> None:
     made = make_state()
-    made.ledger.put(make_record(state=state))
+    made.records.put(make_record(state=state))
 
     assert ExtenderHandler(made).filter(POD, ["n1", "n2"]).passed == ["n1", "n2"]
 
 
 def test_a_sleeping_pod_wakes_when_its_hold_or_an_earlier_steering_ends(clock: ManualClock) -> None:
-    state = make_state([CONGESTED], clock=clock, max_refused_nodes=1.0)
-    state.ledger.put(make_record(node="n2", at=NOW - 500))
+    state = make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0)
+    state.records.put(make_record(node="n2", at=NOW - 500))
     judge = ExtenderHandler(state)
 
     judge.filter(POD, ["n1", "n2"])
@@ -176,7 +176,7 @@ def test_a_sleeping_pod_wakes_when_its_hold_or_an_earlier_steering_ends(clock: M
 
 
 def test_another_policy_is_used_from_the_next_call_on() -> None:
-    state = make_state([CONGESTED, make_standing("n2", 0.5)], max_refused_nodes=1.0)
+    state = make_state([OVERLOADED, make_standing("n2", 0.5)], max_refused_nodes=1.0)
     judge = ExtenderHandler(state)
 
     retune(state, max_refused_nodes=0.0)
@@ -185,7 +185,7 @@ def test_another_policy_is_used_from_the_next_call_on() -> None:
 
 
 def test_a_pod_without_a_uid_is_known_by_its_name() -> None:
-    state = make_state([CONGESTED], max_refused_nodes=1.0)
+    state = make_state([OVERLOADED], max_refused_nodes=1.0)
 
     ExtenderHandler(state).filter(make_pod(node=None, uid=""), ["n1"])
 
@@ -193,7 +193,7 @@ def test_a_pod_without_a_uid_is_known_by_its_name() -> None:
 
 
 def test_fc_058_at_debug_level_each_filter_call_is_logged_with_its_refusals(caplog: pytest.LogCaptureFixture) -> None:
-    judge = ExtenderHandler(make_state([CONGESTED]))
+    judge = ExtenderHandler(make_state([OVERLOADED]))
 
     with caplog.at_level("DEBUG", logger="extender.judging"):
         judge.filter(POD, ["n1", "n2"])
@@ -243,7 +243,7 @@ def test_the_time_behind_scheduling_gates_is_no_wait_for_a_node(clock: ManualClo
     cache = PodAndNodeCache()  # as after a restart: what it finds is refused since now
     cache.put(gated_until_now, now=clock.now())
     enforcing = replace(_enforcing(clock), refused_at=cache.refused_at)
-    holding = replace(make_state([CONGESTED], clock=clock), refused_at=cache.refused_at)
+    holding = replace(make_state([OVERLOADED], clock=clock), refused_at=cache.refused_at)
 
     assert ExtenderHandler(enforcing).preempt(gated_until_now, ONE_VICTIM).veto == PLAN_FIRST
     assert ExtenderHandler(holding).preempt(gated_until_now, ONE_VICTIM).held
@@ -278,7 +278,7 @@ def test_a_system_critical_pod_waits_for_no_plan(clock: ManualClock) -> None:
 
 
 def test_a_pod_that_a_plan_places_is_refused_elsewhere_and_preempts_nobody(clock: ManualClock) -> None:
-    state = make_state([CONGESTED], clock=clock)
+    state = make_state([OVERLOADED], clock=clock)
     state.plans.plan(None, moving_off("n2", make_plan(make_quota())), now=clock.monotonic())
     state.plans.slot(PlanSlot(plan="p", plan_uid="u", revision=1), now=clock.monotonic())
     judge, pod = ExtenderHandler(state), make_pod(node=None)
@@ -307,7 +307,7 @@ def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
     state = HandlerState(
         compiled_policies=memory.compiled_policies,
         nodes=memory.scores,
-        ledger=memory.ledger,
+        record_cache=memory.records,
         waiting_pods=memory.waiting_pods,
         plans=memory.plans,
         clock=clock,
@@ -324,18 +324,18 @@ def read(memory: ReplicaState, **cpu: float) -> None:
 def test_fc_058_each_node_has_its_values_ages_assumed_load_steering_and_score(clock: ManualClock) -> None:
     memory = make_memory()
     read(memory, n1=0.7, n2=0.2, n3=0.4)
-    memory.ledger.put(make_record(node="n3", at=NOW - 60))
+    memory.records.put(make_record(node="n3", at=NOW - 60))
     pod = make_pod("p", node="n1", bound_at=NOW, requests=make_resources(cpu=1500))
     memory.scores.turn(memory.cache.put(pod, now=NOW) or "")
 
     told = explain(POD, ["n3", "n1", "n2"], handler=make_judge(memory, clock), nodes=memory.scores)
 
-    congested, fine, steered = told["nodes"]
-    assert congested["verdict"] == "refused"
-    assert congested["reason"] == "buoyancy"
-    assert congested["resources"]["cpu"]["assumed"] > 0
-    assert congested["resources"]["cpu"]["measured"] == 0.7
-    assert congested["resources"]["cpu"]["age"] == 10.0
+    overloaded, fine, steered = told["nodes"]
+    assert overloaded["verdict"] == "refused"
+    assert overloaded["reason"] == "buoyancy"
+    assert overloaded["resources"]["cpu"]["assumed"] > 0
+    assert overloaded["resources"]["cpu"]["measured"] == 0.7
+    assert overloaded["resources"]["cpu"]["age"] == 10.0
     assert fine == {
         "congested": False,
         "unusable": None,
@@ -370,7 +370,7 @@ def test_neutral_is_relative_to_the_nodes_that_the_filter_passes(clock: ManualCl
     assert [node["score"] for node in told["nodes"]][2:] == [3, 3]
 
 
-def test_a_congested_node_that_the_limit_saves_is_said_to_be_spared(clock: ManualClock) -> None:
+def test_an_overloaded_node_that_the_limit_saves_is_said_to_be_spared(clock: ManualClock) -> None:
     memory = make_memory()
     read(memory, n1=0.95)
 

@@ -124,7 +124,7 @@ def test_the_log_of_refusals_is_bounded():
 
 
 @pytest.mark.parametrize(("enforce", "left", "frees_at"), [(("*",), 1, None), ((), 0, 1100)])
-def test_budgets_count_records_as_the_rail_does(enforce, left, frees_at):
+def test_budgets_count_records_as_the_check_does(enforce, left, frees_at):
     policy = ENFORCING.model_copy(update={"enforce": enforce})
     states = {400: "Accepted", 500: "Accepted", 600: "Intent", 700: "Unknown", 800: "Accepted", 900: "Observed"}
     same = {"name": "", "pod_uid": "", "pod": "", "namespace": "shop", "node": "n1", "rule": "", "reason": ""}

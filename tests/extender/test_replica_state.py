@@ -99,12 +99,12 @@ def test_a_record_steers_until_it_is_gone_and_each_change_is_told(
     record = make_record()
 
     follower(ObjectChange(cluster.RECORDS, None, record))
-    assert memory.ledger.of([WEB]) == (record,)
+    assert memory.records.of([WEB]) == (record,)
     assert memory.nudged.is_set()
 
     memory.nudged.clear()
     follower(ObjectChange(cluster.RECORDS, record, None))
-    assert memory.ledger.of([WEB]) == ()
+    assert memory.records.of([WEB]) == ()
     assert memory.nudged.is_set()
 
 

@@ -95,7 +95,7 @@ def replica(clock: ManualClock, tmp_path: Path) -> Iterator[Replica]:
 
 
 @pytest.mark.slow
-def test_a_congested_node_is_refused_and_a_pod_waits_where_the_policy_says_so(replica: Replica) -> None:
+def test_an_overloaded_node_is_refused_and_a_pod_waits_where_the_policy_says_so(replica: Replica) -> None:
     eventually(lambda: replica.service.memory.scores.ratings.below)
 
     assert replica.filter("n1", "n2") == ["n2"]
@@ -175,7 +175,7 @@ def test_pods_nodes_and_records_are_followed(replica: Replica) -> None:
 
     eventually(lambda: len(memory.cache) == 2)
     eventually(lambda: "n3" in memory.cache.nodes)
-    eventually(memory.ledger.all)
+    eventually(memory.records.all)
 
 
 def test_a_pod_is_explained_as_it_is_in_the_cluster(replica: Replica) -> None:

@@ -10,7 +10,7 @@ from descheduler.solver.solution import Proof
 from manual.descriptions import ROOT, members, source_files
 from manual.pages import FOLDER
 from manual.reasons.preset_values import with_preset_values
-from policies.eviction.rails.two_copies import Copies
+from policies.eviction.checks.two_copies import Copies
 from policies.model.loading import field_at
 from policies.model.policy import Policy
 from policies.placement.filter import TEXTS, Reason
@@ -42,7 +42,7 @@ def reason_arguments(text):
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in TAKE_A_REASON:
             keyword = TAKE_A_REASON[node.func.id]
             yield from node.args[:1] if keyword is None else ()
-            yield from (given.value for given in node.keywords if given.arg == (keyword or "rail"))
+            yield from (given.value for given in node.keywords if given.arg == (keyword or "check"))
 
 
 def words_in(expression, module):

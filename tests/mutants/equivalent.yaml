@@ -14,16 +14,16 @@ policies/drains/holds.py::why_waiting:
 policies/surge/state_machine.py::_stands_by:
   "and (condition.since or [-0.0)-]{+1.0)+} <= first_status for":
     Both times are in 1970, before any pod's start.
-policies/eviction/rails/history.py::cool_down_seconds:
+policies/eviction/checks/history.py::cool_down_seconds:
   "if rest >= [-cool_down.max or cool_down.factor == 1:-]{+cool_down.max:+} break rest *=":
     The loop then multiplies by 1.
-policies/eviction/rails/limits.py::limits_never_allow:
+policies/eviction/checks/limits.py::limits_never_allow:
   "not all((limit.max for [-limit in written)) and (not all((limit.max for limit, _ in limits_for(candidate, context))))-]{+limit, _ in limits_for(candidate, context)))+}":
     The first half only saves time, as a share never lowers a limit.
-policies/eviction/rails/workload.py::check_template:
+policies/eviction/checks/workload.py::check_template:
   "else context.cluster.templates.get(pod.owner.uid) if [-pod.owner is None or-] template is None:":
     A pod without an owner has no template.
-policies/eviction/rails/max_in_flight.py::most_at_once:
+policies/eviction/checks/max_in_flight.py::most_at_once:
   "context)) if most [-<=-]{+<+} 1 or candidate.pod.constraints.spread:":
     With 1, the loop does not run, and 1 is returned too.
 policies/plans/targets.py::PlanTargets._judge:

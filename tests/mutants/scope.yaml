@@ -20,7 +20,7 @@ source:
   - policies/drains/replacements.py
   - policies/drains/room.py
   - policies/eviction/halting.py
-  - policies/eviction/rails
+  - policies/eviction/checks
   - policies/surge/state_machine.py
   - policies/eviction/verdict
   - policies/plans/targets.py
@@ -55,7 +55,7 @@ tests:
   - tests/policies/field_cases
   - tests/policies/plans
   - tests/policies/rules
-  - tests/policies/slo/test_evaluation.py
+  - tests/policies/objectives/test_evaluation.py
   - tests/policies/surge
   - tests/scenarios/drains/test_lists.py
   - tests/scenarios/drains/test_misjudging.py

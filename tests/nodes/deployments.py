@@ -177,7 +177,7 @@ class GuidedInstallation:
         return next(pod for pod, calls in before if metric(pod, "request_seconds_count") > calls)
 
     def place(self):
-        """Return the node of a new pod that prefers the congested host, and delete the pod."""
+        """Return the node of a new pod that prefers the overloaded host, and delete the pod."""
         name = f"prefers-{secrets.token_hex(4)}"
         term = {
             "weight": 100,
@@ -198,7 +198,7 @@ class GuidedInstallation:
                 api.delete(f"{_DEFAULT_PODS}/{name}", gracePeriodSeconds="0")
 
     def wait_filtering(self):
-        """Wait until five pods in a row are kept off the congested host."""
+        """Wait until five pods in a row are kept off the overloaded host."""
         wait(lambda: all(self.place() != HOST for _ in range(5)), "the extender to refuse the host", timeout=120)
 
     @contextmanager

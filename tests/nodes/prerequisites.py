@@ -1,6 +1,6 @@
 """The cluster that the installation guide presumes: kubeadm's kube-scheduler, DNS, Prometheus, and the images.
 
-The control-plane node is reported as congested, so a pod that prefers it shows whether the extender was asked.
+The control-plane node is reported as overloaded, so a pod that prefers it shows whether the extender was asked.
 """
 
 import base64

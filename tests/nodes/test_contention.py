@@ -116,6 +116,6 @@ def test_patient_policy_sits_out_twenty_minutes_of_bursts(start_cluster, record_
         record_property("headroom_after_each_phase", headrooms)
         assert [headroom < -0.1 for headroom in headrooms] == [False, True] * 3
         assert site.scene.evictions() == []
-        # Control: only `descheduleAfter` has kept the pod, not a rail or missing data.
+        # Control: only `descheduleAfter` has kept the pod, not a safety check or missing data.
         printed = site.services.once(only_for_load(**usual, enforce=[]))
         assert site.services.record_of(taker), printed

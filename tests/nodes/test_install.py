@@ -44,7 +44,7 @@ def cluster(start_shared_cluster):
 
 @pytest.fixture(scope="module", autouse=True)
 def shop(cluster):
-    """Workloads on the congested host. They are made first, to be older than `minPodAge` when needed."""
+    """Workloads on the overloaded host. They are made first, to be older than `minPodAge` when needed."""
     with closing(Scene(cluster.plane)) as scene:
         shape = workload(schedulerName="bayplan-scheduler", tolerations=TOLERATIONS)
         for app, replicas in (("encoder", 3), ("single", 1)):
@@ -258,7 +258,7 @@ class TestBase(TwoReplicas):
         assert shop.evicted() == []
 
     @pytest.mark.usefixtures("busy_shop")
-    def test_refusals_name_their_rail(self, site, shop):
+    def test_refusals_name_their_check(self, site, shop):
         single = f"{shop.namespace}/{shop.pods('single')[0]['metadata']['name']}"
         wait(lambda: "ready-floor" in str(site.custom("deschedulerreports")), "a refusal", timeout=600)
 

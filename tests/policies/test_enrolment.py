@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
+from policies.eviction.checks.cluster import check_extender
+from policies.eviction.checks.pod import check_scope
+from policies.eviction.checks.workload import check_template
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import check_extender
-from policies.eviction.rails.pod import check_scope
-from policies.eviction.rails.workload import check_template
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
 from policies.scope import is_stranded, relies_on_enrolment, wanted_enrolment, with_enrolment

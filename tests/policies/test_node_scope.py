@@ -1,12 +1,12 @@
-"""Which nodes are left out, and what that does to rails and shares."""
+"""Which nodes are left out, and what that does to safety checks and shares."""
 
 import numpy as np
 import pytest
 
 from bayplan.policy.command import load_preset
+from policies.eviction.checks.cluster import check_unusable_nodes
+from policies.eviction.checks.workload import check_source_node
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import check_unusable_nodes
-from policies.eviction.rails.workload import check_source_node
 from policies.model.policy import Policy
 from policies.model.scope import Scope, Selector
 from policies.scope import left_out_nodes, nodes_with_series

@@ -79,5 +79,5 @@ class RecommendedShop(Shop):
 
     def _listen(self):
         self.cluster.descheduler.on_cycle(
-            lambda result: self.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
+            lambda result: self.refusals.update({one.check: one.message for one in result.decisions if one.check})
         )

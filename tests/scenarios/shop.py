@@ -11,7 +11,7 @@ from tests.scenarios.settings import BY_BUOYANCY
 
 
 class Shop:
-    """The cluster, and the newest message of each rail that refused."""
+    """The cluster, and the newest message of each safety check that refused."""
 
     def __init__(self, nodes=3):
         self.use, self.refusals = {}, {}
@@ -41,7 +41,7 @@ class Shop:
         self.run(320)
         self.cluster.install(yaml.safe_dump(merged(BY_BUOYANCY, changes)))
         self.cluster.descheduler.on_cycle(
-            lambda result: self.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
+            lambda result: self.refusals.update({one.check: one.message for one in result.decisions if one.check})
         )
 
     def pods(self, app):

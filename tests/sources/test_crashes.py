@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from descheduler.ledger.store import LedgerUnreadable
+from descheduler.records.store import RecordsUnreadable
 from policies.model.document import PolicyErrors
 from simulator.clock import ManualClock, SteppingEvent
 from sources.crashes import Crash
@@ -99,8 +99,8 @@ def test_the_wait_for_the_next_try_is_no_recovery(health):
     assert failing_tasks(health) == ["cycles"]
 
 
-def unreadable_ledger():
-    error = LedgerUnreadable("the records cannot be listed")
+def unreadable_records():
+    error = RecordsUnreadable("the records cannot be listed")
     error.__cause__ = ServerError(500)
     return error
 
@@ -116,7 +116,7 @@ def unreadable_ledger():
         PolicyErrors([]),
         ConnectionResetError(),
         TimeoutError(),
-        unreadable_ledger(),
+        unreadable_records(),
     ],
     ids=lambda outage: type(outage).__name__,
 )

@@ -11,7 +11,7 @@ import yaml
 
 from sources.kube.custom_resources import decode_record, encode_record
 from sources.kube.holds import decode_hold, encode_hold
-from sources.kube.report.slo_limits import decode_tolerances, encode_tolerances
+from sources.kube.report.objective_limits import decode_tolerances, encode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS, decode_account, encode_account
 from sources.kube.report.waiting import decode_reported
 from tests.stored import running

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 from policies.drains.holds import is_detached_for_drain
 from policies.model.loading import load
-from policies.slo.latency_objectives import find_goals
+from policies.objectives.latency_objectives import find_objectives
 from simulator.clock import ManualClock
 from simulator.kube.objects import merged, seconds
 from simulator.kube.server import ApiServer
@@ -39,9 +39,11 @@ def test_a_released_list_enforce_acts_only_where_it_did():
 def test_released_objectives_by_annotation_and_by_policy_mean_the_same():
     cluster = read_snapshot(INPUTS / "snapshot-4ea31606.json").cluster
 
-    goals = find_goals(cluster, policy_of_4ea31606())
+    workload_objectives = find_objectives(cluster, policy_of_4ea31606())
 
-    found = {name: (one.goal.percentile, one.goal.at_most, one.problem) for name, one in goals.items()}
+    found = {
+        name: (one.latency.percentile, one.latency.at_most, one.problem) for name, one in workload_objectives.items()
+    }
     assert found == {"shop/front": (99, 0.25, ""), "shop/search": (95, 1.0, "")}
 
 

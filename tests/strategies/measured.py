@@ -35,7 +35,7 @@ def grids(
 def histories(
     draw: st.DrawFn, *, nodes: tuple[str, ...] = ("n0", "n1", "n2"), columns: int = 8, step: float = 15.0
 ) -> SignalHistory:
-    """Readings of CPU (with pressure, pods and workloads) and of memory, and of one SLO by pod."""
+    """Readings of CPU (with pressure, pods and workloads) and of memory, and of one objective by pod."""
     one_each = {"objects": ("default/web-0", "default/api-0"), "columns": 1}
     cpu = ResourceReadings(
         node=draw(grids(objects=nodes, columns=columns)),

@@ -44,7 +44,7 @@ def thresholds(draw: st.DrawFn) -> Buoyancy:
 
 @st.composite
 def slos(draw: st.DrawFn, name: str = "web-p99") -> Slo:
-    """An SLO of either direction."""
+    """An objective of either direction."""
     below, clear = sorted(draw(st.lists(st.floats(-2, 1), min_size=2, max_size=2)))
     objective = {draw(st.sampled_from(("at_most", "at_least"))): draw(st.floats(0.001, 1000))}
     return Slo(

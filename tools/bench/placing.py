@@ -9,7 +9,7 @@ from bench import policies, population
 from bench.population import ClusterSize
 from controlplane.objects import Object
 from policies.values.tolerances import Service, Tolerances
-from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
+from sources.kube.report.objective_limits import TOLERANCES, encode_tolerances
 
 CALM_EVERY: Final = 10  # nodes; these can be destinations
 _SERVICE_EVERY: Final = 20  # workloads

@@ -98,7 +98,7 @@ def decisions(decided: Iterable[tuple[ReportedDecision, int]]) -> Table:
     table.add_column("cycles", justify="right", no_wrap=True)
     table.add_column("why", overflow="fold")
     for decision, cycles in decided:
-        what = f"{decision.kind}: {decision.rail}" if decision.rail else decision.kind
+        what = f"{decision.kind}: {decision.check}" if decision.check else decision.kind
         style = _STYLES.get(decision.kind, "")
         table.add_row(decision.pod or "-", decision.node or "-", Text(what, style=style), str(cycles), decision.why)
     return table
@@ -122,7 +122,7 @@ def ending(found: Results) -> RenderableType:
             "worst SLO slack",
             *_columns(found, lambda one: f"{number(one.slack, signed=True)} {one.slack_on}"),
         ),
-        ("nodes above 100%", *_columns(found, lambda one: str(one.oversubscribed))),
+        ("nodes above 100%", *_columns(found, lambda one: str(one.saturated))),
         ("nodes closed to new pods", *_columns(found, lambda one: str(one.closed))),
         ("pods that miss their SLO", *_columns(found, lambda one: str(one.breaching))),
     )
@@ -262,7 +262,7 @@ def console() -> Console:
 
 def sentence(decision: ReportedDecision) -> str:
     """Return a decision as one line."""
-    what = f"{decision.kind} by {decision.rail}" if decision.rail else decision.kind
+    what = f"{decision.kind} by {decision.check}" if decision.check else decision.kind
     return f"{what}: {decision.pod or 'no pod'} on {decision.node or 'no node'}: {decision.why}"
 
 

@@ -104,7 +104,7 @@ PROFILES: Final[Mapping[str, Profile]] = {
 _RELIEVED: Final = 0.8
 # The least demand on the hot node: all busy, and tasks waiting.
 _HOT: Final = 1.03
-# Full enough for a slow service, and not oversubscribed.
+# Full enough for a slow service, and not saturated.
 _SLOW: Final = 0.84
 _KEPT: Final = frozenset(workload.name for workload in WORKLOADS if workload.vetoed or workload.stateful)
 
@@ -208,7 +208,7 @@ class Feeder:
         self._known = names
 
     def _feed_pod(self, pod: RunningPod, demand: Profile, node: NodeDemand) -> None:
-        cores = demand.cores / max(1.0, node.cpu)  # an oversubscribed node shares its CPUs in proportion to demand
+        cores = demand.cores / max(1.0, node.cpu)  # a saturated node shares its CPUs in proportion to demand
         use = PodUse(cpu=cores, cpu_pressure=node.pressure)
         self._measured.pod(PodLocation(NAMESPACE, pod.short_name, pod.node), use)
         if demand.latency is not None:

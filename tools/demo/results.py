@@ -15,10 +15,10 @@ from simulator.story.assertions import ScenarioAssertion, check_evictions, check
 from simulator.story.observations import RecordedMove, ReportedDecision
 from simulator.story.surges import PodSurge
 
-# Identifies a decision across cycles: kind, rail, pod, node.
+# Identifies a decision across cycles: kind, safety check, pod, node.
 Key = tuple[str, str, str, str]
 
-VETO_RAIL = "veto"
+VETO_CHECK = "veto"
 STEERING = "steering"
 
 
@@ -30,7 +30,7 @@ class HealthSummary:
     score_on: str
     slack: float
     slack_on: str
-    oversubscribed: int
+    saturated: int
     closed: int
     breaching: int
 
@@ -43,7 +43,7 @@ def figures(sight: DemoObservation) -> HealthSummary:
         score_on="" if fullest is None else fullest.name,
         slack=math.nan if slowest is None or slowest.slack is None else slowest.slack,
         slack_on="" if slowest is None else slowest.name,
-        oversubscribed=sum(node.headroom is not None and node.headroom < 0 for node in sight.nodes),
+        saturated=sum(node.headroom is not None and node.headroom < 0 for node in sight.nodes),
         closed=sum(node.refused == "buoyancy" for node in sight.nodes),
         breaching=sum(node.slack is not None and node.slack < 0 for node in sight.nodes),
     )
@@ -58,7 +58,7 @@ def worse(one: HealthSummary, other: HealthSummary) -> HealthSummary:
         score_on=hot.score_on,
         slack=slow.slack,
         slack_on=slow.slack_on,
-        oversubscribed=max(one.oversubscribed, other.oversubscribed),
+        saturated=max(one.saturated, other.saturated),
         closed=max(one.closed, other.closed),
         breaching=max(one.breaching, other.breaching),
     )
@@ -89,9 +89,9 @@ class DemoHistory:
             self.decided[key] = (first, cycles + 1)
         return new
 
-    def refused(self, pod: str, rail: str) -> bool:
-        """Return whether a pod was seen to be refused by a rail."""
-        return any(decision.pod == pod and decision.rail == rail for decision, _ in self.decided.values())
+    def refused(self, pod: str, check: str) -> bool:
+        """Return whether a pod was seen to be refused by a safety check."""
+        return any(decision.pod == pod and decision.check == check for decision, _ in self.decided.values())
 
 
 def start_history(sight: DemoObservation) -> DemoHistory:
@@ -116,7 +116,7 @@ class Results:
 
 
 def _key(decision: ReportedDecision) -> Key:
-    return decision.kind, decision.rail, decision.pod, decision.node
+    return decision.kind, decision.check, decision.pod, decision.node
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,7 +151,7 @@ def checks(end: DemoFinalState) -> Iterator[ScenarioAssertion]:
     running = {pod.short_name: pod for pod in end.pods}
     moved = [one.move for one in end.reliefs]
     vetoed = {pod for pod in end.beginning if pod.app == ENCODER.name}
-    refused = all(end.memory.refused(pod.short_name, VETO_RAIL) for pod in vetoed)
+    refused = all(end.memory.refused(pod.short_name, VETO_CHECK) for pod in vetoed)
     yield replace(
         check_vetoes(vetoed, running=end.pods, refused=refused),
         sentence="the pod that opts out of eviction was not moved",
@@ -176,5 +176,5 @@ def checks(end: DemoFinalState) -> Iterator[ScenarioAssertion]:
         [end.closed.get(one.replacement) for one in moved] == [STEERING] * len(moved),
         ", ".join(f"{one.source}: {end.closed.get(one.replacement) or 'open'}" for one in moved),
     )
-    yield ScenarioAssertion("no node is above 100%", end.after.oversubscribed == 0 and end.after.score < 1)
+    yield ScenarioAssertion("no node is above 100%", end.after.saturated == 0 and end.after.score < 1)
     yield ScenarioAssertion("every SLO is met", end.after.breaching == 0 and end.after.slack > 0)

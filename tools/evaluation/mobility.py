@@ -18,9 +18,9 @@ from bayplan.assess.drains import with_missing_nodes
 from bayplan.assess.inputs import read_saved
 from bayplan.assess.mobility import PodVerdicts
 from bayplan.options import DEFAULT_NAMESPACE
-from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.order import Trait, rails_with
+from policies.eviction.checks import pod as pod_checks
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.order import Trait, checks_with
 from policies.eviction.remedies import opted_in
 from policies.model.loading import load_preset
 from policies.model.presets import DEFAULT_PRESET
@@ -34,10 +34,10 @@ from simulator.kube.objects import Raw, merged
 from sources.kube.listing import list_cluster
 
 _KINDS: Final = frozenset({"Deployment", "PodDisruptionBudget", "PersistentVolumeClaim", "Service"})
-_NO_APPLICATION: Final = rails_with(Trait.PART_OF_NODE) | {
-    pod_rails.SCOPE,
-    pod_rails.CRITICAL,
-    pod_rails.PROTECTED,
+_NO_APPLICATION: Final = checks_with(Trait.PART_OF_NODE) | {
+    pod_checks.SCOPE,
+    pod_checks.CRITICAL,
+    pod_checks.PROTECTED,
 }
 _NODES: Final = 6
 _BUSY_CORES: Final = 1.0
@@ -69,7 +69,7 @@ def install(charts: Mapping[str, str]) -> Cluster:
 
 
 def _objects(text: str, namespace: str) -> Iterator[Raw]:
-    """Yield the objects that the rails read, with a network volume for each claim."""
+    """Yield the objects that the safety checks read, with a network volume for each claim."""
     for document in text.split("\n---"):
         # Other kinds are not even parsed: some CRDs are large, and not valid YAML 1.1.
         if not any(f"\nkind: {kind}" in f"\n{document}" for kind in _KINDS):
@@ -91,7 +91,7 @@ def judge(cluster: Cluster) -> Iterator[Verdict]:
     idle, busy = (_verdicts(cluster, cores=cores) for cores in (0.0, _BUSY_CORES))
     for uid, refusal in idle.first_refusals.items():
         pod = cluster.pods[uid]
-        if _NO_APPLICATION.isdisjoint(one.rail for one in idle.refusals(pod)):
+        if _NO_APPLICATION.isdisjoint(one.check for one in idle.refusals(pod)):
             yield Verdict(
                 workload=str(cluster.workload_of.get(uid, pod)),
                 idle=refusal,
@@ -117,16 +117,16 @@ def _verdicts(cluster: Cluster, *, cores: float) -> PodVerdicts:
 
 
 def summarise(verdicts: Sequence[Verdict]) -> str:
-    """Say how many pods can be judged, how many of those may move, and which rails keep the idle ones."""
-    judged = [one for one in verdicts if one.idle is None or one.idle.rail != READABLE]
+    """Say how many pods can be judged, how many of those may move, and which safety checks keep the idle ones."""
+    judged = [one for one in verdicts if one.idle is None or one.idle.check != READABLE]
     counts = {
         "idle": sum(one.idle is None for one in judged),
         "busy": sum(one.busy is None for one in judged),
         "with all annotations": sum(one.opted_in is None for one in judged),
     }
     shares = ", ".join(f"{name} {count} ({count / max(1, len(judged)):.0%})" for name, count in counts.items())
-    rails = Counter(one.idle.rail for one in judged if one.idle)
-    kept = ", ".join(f"{rail} {count}" for rail, count in rails.most_common())
+    checks = Counter(one.idle.check for one in judged if one.idle)
+    kept = ", ".join(f"{check} {count}" for check, count in checks.most_common())
     return f"{len(judged)} of {len(verdicts)} pods judged; may move: {shares}; kept by: {kept or 'none'}"
 
 

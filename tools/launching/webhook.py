@@ -25,7 +25,7 @@ _REGISTRATIONS: Final = "/apis/admissionregistration.k8s.io/v1"
 CONFIGURATION: Final = f"{_REGISTRATIONS}/validatingwebhookconfigurations/bayplan-drains"
 STEERING_CONFIGURATION: Final = f"{_REGISTRATIONS}/mutatingwebhookconfigurations/zzz-bayplan-steering"
 SECRET: Final = f"/api/v1/namespaces/{OWN}/secrets/bayplan-webhook-tls"
-_RIGHTS: Final = ("rbac", "certificates-fence", "certificates-rbac", "configuration-rbac")
+_RIGHTS: Final = ("rbac", "certificates-admission-policy", "certificates-rbac", "configuration-rbac")
 _NUMBERS: Final = itertools.count(1)
 
 
@@ -102,7 +102,7 @@ class Webhook:
 @contextmanager
 def drains_installed(plane: ControlPlane) -> Iterator[None]:
     """Within the block, the cluster has the CRD and the shipped rights for drains. Those for surges are separate."""
-    with _applied(plane, DRAINS.files("crd", "holds-fence", *_RIGHTS)):
+    with _applied(plane, DRAINS.files("crd", "holds-admission-policy", *_RIGHTS)):
         plane.wait_established("evictionholds.bayplan.dev")
         yield
 
@@ -110,9 +110,10 @@ def drains_installed(plane: ControlPlane) -> Iterator[None]:
 @contextmanager
 def steering_installed(plane: ControlPlane, *, gates: bool) -> Iterator[None]:
     """Within the block, the steering webhook has its shipped rights and fences."""
-    for_gates = [FILES / f"components/steering-gates/{name}.yaml" for name in ("fence", "rbac") if gates]
+    for_gates = [FILES / f"components/steering-gates/{name}.yaml" for name in ("admission-policy", "rbac") if gates]
     with _applied(
-        plane, STEERING.files("leases-fence", "flow-schema", *_RIGHTS) + for_gates + DRAINS.files("steering-rbac")
+        plane,
+        STEERING.files("leases-admission-policy", "flow-schema", *_RIGHTS) + for_gates + DRAINS.files("steering-rbac"),
     ):
         yield
 

@@ -40,16 +40,16 @@ def as_findings(found: Iterable[Finding | OwnDrains], installation: Installation
 def advise_on_drains(drains: OwnDrains, installation: InstallationReader) -> Finding:
     """Say whether the autoscaler should drain by itself. It should if its drains are held, or are needed."""
     policy = installation.policy
-    unheld = why_not_held(installation)
+    unreserved = why_not_held(installation)
     if not drains.enabled:
-        return _without_own_drains(drains, policy, held=unheld is None)
-    if unheld is None:
+        return _without_own_drains(drains, policy, held=unreserved is None)
+    if unreserved is None:
         narrowed = policy.drains.namespace_selector.compiled().requirements or policy.scope.namespaces.include
         listed = EVERYWHERE not in {*policy.enforce, *policy.drains.enforce}
         where = ", but only in the namespaces that the policy selects" if narrowed or listed else ""
         fix = f"to save more nodes, {drains.restore}" if drains.restore else _KEEP
         return note(f"{drains.seen}; Bayplan protects its drains{where}", fix)
-    seen = f"{drains.seen}; that takes single replicas down, since drains are not protected ({unheld})"
+    seen = f"{drains.seen}; that takes single replicas down, since drains are not protected ({unreserved})"
     if drains.switch is None or policy.plan.consolidation.last_pods == "leave":
         return warning(seen, _HOLD)
     return warning(seen, f"{_HOLD}\nor {drains.switch}; but then {_PRICE}")

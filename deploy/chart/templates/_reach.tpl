@@ -102,7 +102,7 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
 {{- end -}}
 
 {{/* Fills in .object, the fence bayplan-reach, in place. The copy for a hook's .account admits nothing but undoing. */}}
-{{- define "bayplan.reachFence" -}}
+{{- define "bayplan.reachAdmissionPolicy" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
   {{- $_ := set $reach "left" (include "bayplan.leftNamespaces" . | fromJsonArray) -}}
   {{- if .account -}}
@@ -126,11 +126,11 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
 
 {{/* Prints that copy and its binding, with .annotations. */}}
 {{- define "bayplan.hookReach" -}}
-  {{- range .root.Files.Get "files/common/reach-fence.yaml" | replace "bayplan-reach" (print .account "-reach") | splitList "\n---\n" -}}
+  {{- range .root.Files.Get "files/common/reach-admission-policy.yaml" | replace "bayplan-reach" (print .account "-reach") | splitList "\n---\n" -}}
     {{- $object := merge (fromYaml .) (dict "metadata" (dict "annotations" $.annotations)) -}}
     {{- $_ := unset $object.spec "matchResources" -}}
     {{- if $object.spec.variables -}}
-      {{- include "bayplan.reachFence" (dict "root" $.root "policy" $.policy "account" $.account "object" $object) -}}
+      {{- include "bayplan.reachAdmissionPolicy" (dict "root" $.root "policy" $.policy "account" $.account "object" $object) -}}
     {{- end -}}
     {{- include "bayplan.print" (dict "root" $.root "object" $object) -}}
   {{- end -}}

@@ -28,7 +28,7 @@ A hook runs afterwards, when the descheduler has lost the right, so it brings it
 
   {{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook -}}
   {{- include "bayplan.hookReach" (dict "root" $ "policy" (include "bayplan.effectivePolicy" $ | fromJson) "account" .name "annotations" $first) -}}
-  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" .component) | replace $role .name | splitList "\n---\n" -}}
+  {{- range $.Files.Get (printf "files/components/%s/admission-policy.yaml" .component) | replace $role .name | splitList "\n---\n" -}}
     {{- include "bayplan.print" (dict "root" $ "object" (merge (fromYaml .) (dict "metadata" (dict "annotations" $first)))) -}}
   {{- end -}}
 

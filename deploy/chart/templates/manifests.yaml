@@ -76,7 +76,7 @@
       {{- else if $object.webhooks -}}
         {{- include "bayplan.webhookConfiguration" $context -}}
       {{- else if and (eq $object.kind "ValidatingAdmissionPolicy") (eq $object.metadata.name "bayplan-reach") -}}
-        {{- include "bayplan.reachFence" $context -}}
+        {{- include "bayplan.reachAdmissionPolicy" $context -}}
       {{- else if eq $object.kind "MutatingAdmissionPolicy" -}}
         {{- include "bayplan.enrolListed" $context -}}
       {{- else if eq $object.kind "ClusterRole" -}}
@@ -95,7 +95,7 @@
         {{- /* Not in crds/, which Helm never upgrades. Kept at uninstall, since the records would go with them. */ -}}
         {{- $_ := merge $object.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) -}}
       {{- end -}}
-      {{- if regexMatch "^files/(common/descheduler-rbac|components/surge/(rbac|fence))" $path -}}
+      {{- if regexMatch "^files/(common/descheduler-rbac|components/surge/(rbac|admission-policy))" $path -}}
         {{- /* Argo CD deletes a lower wave later, so the descheduler can re-attach its pods as it shuts down. */ -}}
         {{- $_ := set $object.metadata "annotations" (merge (dict) ($object.metadata.annotations | default dict) (dict "argocd.argoproj.io/sync-wave" "-1")) -}}
       {{- end -}}

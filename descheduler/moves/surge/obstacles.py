@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from typing import Final
 
 from descheduler.moves.surge import patches
-from policies.eviction.rails.surge import why_adopted
-from policies.eviction.rails.two_copies import why_selection_changes
+from policies.eviction.checks.surge import why_adopted
+from policies.eviction.checks.two_copies import why_selection_changes
 from policies.values.cluster import WorkloadRef
 from policies.values.messages import CheckCause, PatchCause, cause_of, with_cause
 from policies.values.pods import Owner, Pod
@@ -16,14 +16,16 @@ from policies.values.surges import Autoscaler
 from policies.values.workload_kinds import kind_by_hash
 from sources.kube.api import ApiError, KubeApi, may_patch_pods
 from sources.kube.decode.fields import MalformedObject
-from sources.kube.surge.fence import FENCE, REACH, has_extended_fence, runs_cilium
+from sources.kube.surge.admission_policy import ADMISSION_POLICY, REACH, has_current_admission_policy, runs_cilium
 from sources.kube.surge.hpa import read_autoscalers
 from sources.kube.surge.related_objects import find_full_quota, find_scaled_budget, read_surroundings
 from sources.runtime import Clock
 
 _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
 PATCH_FAILED: Final = "a dry run of the patch failed"
-NO_FENCE: Final = f"this release's admission policy {FENCE} is missing; apply the chart with this policy"
+NO_ADMISSION_POLICY: Final = (
+    f"this release's admission policy {ADMISSION_POLICY} is missing; apply the chart with this policy"
+)
 
 
 class ObstacleFinder:
@@ -52,8 +54,8 @@ class ObstacleFinder:
             try:
                 tries = patching or may_patch_pods(self._api, pod.namespace) is True
                 why = self.look(pod, patching=tries)
-                if patching and why is None and not has_extended_fence(self._api):
-                    why = with_cause(NO_FENCE, CheckCause.API_ERROR)
+                if patching and why is None and not has_current_admission_policy(self._api):
+                    why = with_cause(NO_ADMISSION_POLICY, CheckCause.API_ERROR)
                 # An observer predicts what enforcing would do, and enforcing opens this fence.
                 found[key] = now, None if not patching and cause_of(why) is PatchCause.OUT_OF_REACH else why
             except (ApiError, MalformedObject) as error:

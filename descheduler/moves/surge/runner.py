@@ -9,19 +9,19 @@ from dataclasses import replace
 from typing import Final
 
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, check_unchanged, last_check_for
-from descheduler.ledger.store import Ledger, LedgerStore, LedgerUnreadable
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.surge import patches
 from descheduler.moves.surge.obstacles import ObstacleFinder
 from descheduler.moves.surge.undo import Undoer
+from descheduler.records.store import RecordList, RecordStore, RecordsUnreadable
 from policies.drains.deadlines import end_of_surge
 from policies.drains.eligibility import find_drain_halt
+from policies.eviction.checks import max_in_flight
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.surge import NO_SURGE
+from policies.eviction.checks.two_copies import is_only_busy_with, why_unavailable
 from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails import max_in_flight
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.surge import NO_SURGE
-from policies.eviction.rails.two_copies import is_only_busy_with, why_unavailable
 from policies.eviction.slow_starts import time_to_start
 from policies.model.loading import LoadedPolicy
 from policies.surge import short_wait, state_machine
@@ -39,8 +39,8 @@ from sources.kube.holds import HoldStore
 from sources.kube.surge.related_objects import MoveReader
 from sources.runtime import Clock
 
-type LastCheck = Callable[[Candidate, Ledger], Refusal | None]
-"""Checks the rails against fresh state just before an eviction. The ledger excludes the move's own record."""
+type LastCheck = Callable[[Candidate, RecordList], Refusal | None]
+"""Checks the safety checks against fresh state just before an eviction. The ledger excludes the move's own record."""
 _MAY_EVICT: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
 # Waiting would not help after these answers.
 _FINAL_REFUSALS: Final = frozenset(
@@ -58,7 +58,7 @@ class SurgeRunner(Undoer):
         self,
         api: KubeApi,
         *,
-        ledger_store: LedgerStore,
+        record_store: RecordStore,
         clock: Clock,
         controls: ControlsReader,
         policy: Callable[[], LoadedPolicy],
@@ -69,7 +69,7 @@ class SurgeRunner(Undoer):
     ) -> None:
         super().__init__(
             api,
-            ledger_store=ledger_store,
+            record_store=record_store,
             clock=clock,
             namespace=controls.namespace,
             leads=leads,
@@ -108,10 +108,10 @@ class SurgeRunner(Undoer):
         workload = context.workload(candidate)
         if workload is not None and (
             wave := max_in_flight.open_surges(candidate, context)
-        ):  # the rails have let it join them
+        ):  # the safety checks have let it join them
             if (why := self._why_not_beside(wave, candidate.pod, workload, context)) is not None:
                 return Refusal(NO_SURGE, why)
-        # The generation that is stored must be one that the rails have seen at rest.
+        # The generation that is stored must be one that the safety checks have seen at rest.
         elif workload is None or workload.rollout is not None or why_unavailable(workload, context.view):
             return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
         # The record must have the time that the deadline includes, and the draft knew only the pod itself.
@@ -139,7 +139,7 @@ class SurgeRunner(Undoer):
         if record.surge is None:
             text = "the CRD evictionrecords.bayplan.dev has no field status.surge; apply the current CRDs"
             answer = EvictionAnswer(AnswerKind.NOT_CALLED, text)
-            return self._ledger_store.conclude(record, answer), answer
+            return self._record_store.conclude(record, answer), answer
         try:
             why, cause = self._detach(record, candidate, barred)
         except ApiError as error:
@@ -194,21 +194,22 @@ class SurgeRunner(Undoer):
         record: EvictionRecord,
         *,
         recheck: LastCheck,
-        troubled: Container[str] = (),
+        recovering: Container[str] = (),
         records: Iterable[EvictionRecord] = (),
         rules: Container[str] | None = None,
         has_successor: bool = False,
     ) -> EvictionRecord:
         """Advance an unfinished surge as far as currently possible, and return its record.
 
-        `troubled` holds the nodes where a replacement would not help. `records` are other evictions, whose replacements
-        must not be mistaken for this surge's replacement. The surge is undone if `rules` is given and lacks its rule.
-        `has_successor` means that a plan moves another pod of the workload next, which must wait in full anyway.
+        `recovering` holds the nodes where a replacement would not help. `records` are other evictions, whose
+        replacements must not be mistaken for this surge's replacement. The surge is undone if `rules` is given and
+        lacks its rule. `has_successor` means that a plan moves another pod of the workload next, which must wait in
+        full anyway.
         """
         if not record.surging or not self._leads():
             return record
         loaded = self._policy()
-        state = replace(self._read(record, troubled=troubled, records=tuple(records)), rules=rules)
+        state = replace(self._read(record, recovering=recovering, records=tuple(records)), rules=rules)
         if not has_successor and self._may_wait_briefly(record, state.context):
             state = replace(state, waits_briefly=True)
         step = state_machine.next_step(record, state)
@@ -227,26 +228,26 @@ class SurgeRunner(Undoer):
         if pod is None or not short_wait.can_spare_early(state_machine.candidate_of(record, pod), context):
             return False
         try:
-            ledger = self._ledger_store.read_again()
-        except LedgerUnreadable:
+            record_list = self._record_store.read_again()
+        except RecordsUnreadable:
             return False
-        return short_wait.has_good_record(record, replace(context, records=ledger.records))
+        return short_wait.has_good_record(record, replace(context, records=record_list.records))
 
     def _evict(
         self, record: EvictionRecord, step: EvictionRecord, state: MoveState, *, recheck: LastCheck, policy_hash: str
     ) -> tuple[EvictionRecord, EvictionRecord]:
-        """Evict the pod if the rails allow it. Return the stored record and the surge's next step."""
+        """Evict the pod if the safety checks allow it. Return the stored record and the surge's next step."""
         pods = state.context.cluster.pods
         candidate = state_machine.candidate_of(step, pods[step.pod_uid])
         try:
-            refusal = recheck(candidate, self._ledger_store.read_again().without(step.name))
-        except LedgerUnreadable as error:
+            refusal = recheck(candidate, self._record_store.read_again().without(step.name))
+        except RecordsUnreadable as error:
             refusal = Refusal(READABLE, str(error))
         if refusal is not None:
             return record, state_machine.after_refusal(step, refusal, state)
         try:
             # Always written: that it succeeds proves that no other leader has touched the move.
-            record = self._ledger_store.update(
+            record = self._record_store.update(
                 state_machine.in_phase(step, SurgePhase.EVICTING, called_at=self._server_time.now())
             )
         except ApiError as error:
@@ -303,7 +304,7 @@ class SurgeRunner(Undoer):
         return for_drain or find_drain_halt(policy, self._controls.read(policy), pod.namespace) is None
 
     def _read(
-        self, record: EvictionRecord, *, troubled: Container[str] = (), records: tuple[EvictionRecord, ...] = ()
+        self, record: EvictionRecord, *, recovering: Container[str] = (), records: tuple[EvictionRecord, ...] = ()
     ) -> MoveState:
         policy = self._policy().policy
         cluster, failure = self._reader.read(record)
@@ -317,4 +318,4 @@ class SurgeRunner(Undoer):
             load=KnownLoad(measured=cluster.nodes),
             lookups=self,
         )
-        return MoveState(context=context, failure=failure, troubled=troubled, is_idle=self._is_idle)
+        return MoveState(context=context, failure=failure, recovering=recovering, is_idle=self._is_idle)

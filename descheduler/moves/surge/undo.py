@@ -12,8 +12,8 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from descheduler.evictor import AnswerKind, ApiEvictor
-from descheduler.ledger.store import LedgerStore, LedgerUnreadable
 from descheduler.moves.surge import patches
+from descheduler.records.store import RecordStore, RecordsUnreadable
 from policies.drains.holds import as_record
 from policies.surge import state_machine
 from policies.surge.state_machine import surge_of
@@ -176,7 +176,7 @@ class Undoer:
         self,
         api: KubeApi,
         *,
-        ledger_store: LedgerStore,
+        record_store: RecordStore,
         clock: Clock,
         namespace: str,
         leads: Callable[[], bool],
@@ -189,7 +189,7 @@ class Undoer:
         self._pause = pause
         self._server_time = ServerTime(clock)
         self._api = TimedApi(api, self._server_time)
-        self._ledger_store = ledger_store
+        self._record_store = record_store
         self._namespace = namespace
         self._leads = leads
         self.stalled: dict[str, str] = {}
@@ -286,8 +286,8 @@ class Undoer:
     def _read_records(self) -> dict[str, EvictionRecord] | None:
         """Return the records by the mark that their pods get, or None if they cannot be read."""
         try:
-            return {self._mark(record): record for record in self._ledger_store.read().records}
-        except LedgerUnreadable:
+            return {self._mark(record): record for record in self._record_store.read().records}
+        except RecordsUnreadable:
             return None
 
     def _restore_stray(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
@@ -368,7 +368,7 @@ class Undoer:
         if step == record:
             return record
         try:
-            return self._ledger_store.update(step)
+            return self._record_store.update(step)
         except NotFound:
             # Its pod, if still marked, is found by `sweep`.
             gone = state_machine.giving_back(record, Cause.HALTED, "the record was deleted")
@@ -376,8 +376,8 @@ class Undoer:
         except ApiError as error:
             _LOG.warning("failed to update record %s: %s", record.name, error)
         try:
-            return next((stored for stored in self._ledger_store.read().records if stored.name == record.name), record)
-        except LedgerUnreadable:
+            return next((stored for stored in self._record_store.read().records if stored.name == record.name), record)
+        except RecordsUnreadable:
             return record
 
     def _mark(self, record: EvictionRecord) -> str:

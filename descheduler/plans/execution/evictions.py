@@ -32,10 +32,10 @@ from descheduler.plans.execution.guard import (
 )
 from descheduler.plans.execution.surges import PlanSurges
 from descheduler.plans.outcome import FAILED, PlanEnd, PlanStatusWriter, StopReason, aborted, overtaken
+from policies.eviction.checks.history import IN_FLIGHT
+from policies.eviction.checks.limits import PDB
+from policies.eviction.checks.order import Trait, checks_with
 from policies.eviction.known_load import UNKNOWN_LOAD
-from policies.eviction.rails.history import IN_FLIGHT
-from policies.eviction.rails.limits import PDB
-from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.slow_starts import extra_wait, time_to_start
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.eviction.verdict.working_nodes import runs_ordinary_pod
@@ -258,9 +258,9 @@ class DisruptionRunner:
         # start. If none is open, stopping undoes nothing.
         if refusal.word == EVICTION_REFUSED:
             return has_open_surges
-        # The open surges of an unheld plan may still make room for its other pending pods, whatever refused this step.
-        # A step that is merely no longer needed has not failed, and the caller skips it.
-        if self._is_unheld and has_open_surges and refusal.word != NO_GAIN:
+        # The open surges of an unreserved plan may still make room for its other pending pods, whatever refused this
+        # step. A step that is merely no longer needed has not failed, and the caller skips it.
+        if self._is_unreserved and has_open_surges and refusal.word != NO_GAIN:
             return True
         # An unusable target concerns only this step. But a plan that has not begun is better solved again.
         return refusal.word in _TARGET_UNUSABLE and self._has_begun
@@ -307,7 +307,7 @@ class DisruptionRunner:
             self._deps.pause(_CONTROLS_EVERY)
 
     @property
-    def _is_unheld(self) -> bool:
+    def _is_unreserved(self) -> bool:
         """Whether the plan is for pending pods whose room no extender can reserve. Such a plan uses only surges."""
         return self._watch.plan.trigger == UNHELD
 
@@ -333,7 +333,7 @@ class DisruptionRunner:
         refusal = self._evict_with_retries(step) if follows_sibling else self._evict(step)
         if refusal is None:
             return None
-        if follows_sibling and self._surges.open and refusal.word in rails_with(Trait.BEHIND_A_SURGE):
+        if follows_sibling and self._surges.open and refusal.word in checks_with(Trait.BEHIND_A_SURGE):
             return self._retry_after_open_surges(step)
         return self._retry_if_it_can_help(step, refusal)
 
@@ -348,9 +348,9 @@ class DisruptionRunner:
         """Give a refused surge its last try, or return the refusal if that cannot help."""
         if refusal.word in _NOT_WORTH_WAITING:
             return refusal
-        # Finishing the open surges of an unheld plan would free only a part of the room, and any pod could take that
-        # part. So try again without waiting for them, unless all the plan's steps have been dropped meanwhile.
-        if self._is_unheld and self._surges.open:
+        # Finishing the open surges of an unreserved plan would free only a part of the room, and any pod could take
+        # that part. So try again without waiting for them, unless all the plan's steps have been dropped meanwhile.
+        if self._is_unreserved and self._surges.open:
             return self._evict_with_retries(step) if self._watch.plan.entries else refusal
         # An exchange is only useful as a whole. Waiting would make its first half final, but this half has no target.
         if refusal.word in _TARGET_UNUSABLE and self._watch.guard.is_indivisible:
@@ -423,7 +423,7 @@ class DisruptionRunner:
 
     def _evict(self, step: PlanEntry) -> StopReason | None:
         """Check a step against the current cluster, and then evict its pod. For a surge, only detach the pod."""
-        if self._is_unheld and self._has_begun and (stop_reason := self._drop_overtaken()) is not None:
+        if self._is_unreserved and self._has_begun and (stop_reason := self._drop_overtaken()) is not None:
             return stop_reason
         if step in self._watch.plan.entries and (stop_reason := self._await_measurement()) is not None:
             return stop_reason

@@ -18,7 +18,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Final
 
-from descheduler.ledger.store import LedgerUnreadable
 from descheduler.plans import end_reasons
 from descheduler.plans.execution.evictions import DisruptionRunner, PlanProgressMonitor
 from descheduler.plans.execution.guard import AbortWatcher, PlanGuard, RepairStop, retry_transient
@@ -34,10 +33,11 @@ from descheduler.plans.outcome import (
     aborted,
     report_repair,
 )
+from descheduler.records.store import RecordsUnreadable
 from descheduler.solver.solution import Stop
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, validation
 from policies.plans.lifecycle import VALIDATED
@@ -205,27 +205,27 @@ class PlanExecutor:
     def _check_still_valid(self) -> StopReason | None:
         try:
             cluster = self._deps.reader.consistent()
-            ledger = self._deps.ledger_store.read()
-        except (api.ApiError, LedgerUnreadable) as error:
+            record_list = self._deps.record_store.read()
+        except (api.ApiError, RecordsUnreadable) as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._monitor.validated = cluster
         deps = self._deps
         plan = self._guard.plan
         load = deps.measure_plan(plan, cluster)
-        context = deps.context(cluster, ledger, self._loaded.policy, load, observing=False)
+        context = deps.context(cluster, record_list, self._loaded.policy, load, observing=False)
         refusal = validation.validate_plan(plan, context, resting=self._resting, purpose=self._guard.purpose)
         if refusal is None:
             return None
         # A refusal for lack of data says nothing about the plan, so the check is tried again.
-        unreadable = refusal.rail in {validation.UNREADABLE, READABLE}
+        unreadable = refusal.check in {validation.UNREADABLE, READABLE}
         if not unreadable and self._is_repairable(refusal, cluster):
             self._outdated_by = context
         reason = f"no longer valid: {refusal}"
-        return StopReason(word=refusal.rail, reason=reason, passing=unreadable, overtaken=not unreadable)
+        return StopReason(word=refusal.check, reason=reason, passing=unreadable, overtaken=not unreadable)
 
     def _is_repairable(self, refusal: Refusal, cluster: Cluster) -> bool:
         """Return whether pods or nodes have changed under the plan, so that another solve could fix it."""
-        if refusal.rail == validation.DRIFT:
+        if refusal.check == validation.DRIFT:
             return True
         return bool(end_state.check_end_state(self._guard.plan, cluster, scheduler=self._loaded.policy.scheduler))
 

@@ -14,17 +14,17 @@ from functools import partial
 from typing import Final
 
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, RecordingEvictor, still_runs
-from descheduler.ledger.store import Ledger
 from descheduler.moves import evicting
 from descheduler.moves.evicting import STALE, EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
 from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
+from descheduler.records.store import RecordList
 from descheduler.solver.solution import Stop
+from policies.eviction.checks.cluster import POLICY_REJECTED, READABLE
+from policies.eviction.checks.order import Trait, checks_with
 from policies.eviction.halting import find_halt, find_standstill
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.cluster import POLICY_REJECTED, READABLE
-from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.reservations import with_reservation
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
@@ -57,7 +57,7 @@ YIELDED: Final = "yielded"
 What to do: No action is needed.
 """
 _OVERTAKEN: Final = frozenset({OVERTAKEN, validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE, NO_HEADROOM})
-_TRANSIENT: Final = rails_with(Trait.PLAN_WAITS) | {trimming.ABSENT, validation.DOOMED}
+_TRANSIENT: Final = checks_with(Trait.PLAN_WAITS) | {trimming.ABSENT, validation.DOOMED}
 
 
 @dataclass(frozen=True, slots=True)
@@ -277,7 +277,9 @@ class GuardedEvictor:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule_of(self.guard.plan), reason="")
         refusal = deps.controls.check(candidate, deps.policy().policy)
         if refusal is not None:
-            self.stop_reason = StopReason(word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT)
+            self.stop_reason = StopReason(
+                word=refusal.check, reason=refusal.message, passing=refusal.check in _TRANSIENT
+            )
         return refusal
 
     def _barred(self) -> str | None:
@@ -339,7 +341,7 @@ class PlanEvictions:
             plan=self.plan.name,
         )
         eviction_deps = EvictionDependencies(
-            ledger_store=deps.ledger_store,
+            record_store=deps.record_store,
             leads=deps.leads,
             stopping=deps.stopping,
             outdated=lambda: deps.policy().hash != self._loaded.hash,
@@ -365,10 +367,10 @@ class PlanEvictions:
         refusal = attempt.refusal
         answer = attempt.answer
         if refusal is not None:
-            passing = refusal.rail in _TRANSIENT and attempt.record is None
+            passing = refusal.check in _TRANSIENT and attempt.record is None
             reason = f"{step} not evicted: {refusal}"
-            overtaken = refusal.rail in _OVERTAKEN | self._purpose.overtaken_by
-            return StopReason(word=refusal.rail, reason=reason, passing=passing, overtaken=overtaken)
+            overtaken = refusal.check in _OVERTAKEN | self._purpose.overtaken_by
+            return StopReason(word=refusal.check, reason=reason, passing=passing, overtaken=overtaken)
         if answer is not None and answer.kind is AnswerKind.DETACHED and attempt.record is not None:
             self.detached[step.uid] = attempt.record
         elif answer is None or not attempt.happened:
@@ -382,14 +384,16 @@ class PlanEvictions:
         self._done.append(attempt.victim)
         return None
 
-    def _revalidate(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:  # noqa: ARG002  # the plan tracks its own evictions
+    def _revalidate(self, victim: Victim, *, record_list: RecordList, done: tuple[Victim, ...]) -> Victim | Refusal:  # noqa: ARG002  # the plan tracks its own evictions
         """Revalidate the step against the current cluster and ledger."""
         if self._guarded is not None:
             self._guarded.stop_reason = None  # clear the previous attempt's reason
         stop_reason = self._overtaken()
         if stop_reason is not None:
             return Refusal(stop_reason.word, stop_reason.reason, Scope.CLUSTER)
-        context = self._deps.reread(victim, ledger, self._loaded.policy, observing=self._guard is None, load=self._load)
+        context = self._deps.reread(
+            victim, record_list, self._loaded.policy, observing=self._guard is None, load=self._load
+        )
         if isinstance(context, Refusal):
             return context
         cluster = context.cluster

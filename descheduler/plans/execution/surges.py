@@ -5,12 +5,12 @@ from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import Final
 
-from descheduler.ledger.store import Ledger
 from descheduler.plans.execution.guard import PlanGuard
 from descheduler.plans.outcome import StopReason
+from descheduler.records.store import RecordList
+from policies.eviction.checks.cluster import READABLE
+from policies.eviction.checks.work_in_progress import may_be_worker
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.work_in_progress import may_be_worker
 from policies.plans.trimming import victim_is_running
 from policies.plans.validation import check_awaited_room
 from policies.surge.state_machine import PLAN_ACTIVE, cause_of_ending, last_refusal, surge_of
@@ -126,19 +126,19 @@ class PlanSurges:
     def _companions(self, node: str) -> list[PlanEntry]:
         return [step for step in self._guard.purpose.leaving_together(self._guard.plan, node) if step in self.open]
 
-    def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
+    def _recheck(self, candidate: Candidate, record_list: RecordList) -> Refusal | None:
         """Let a pod go once it has passed its last check, and so have all that must leave with it."""
         others = [step for step in self._companions(candidate.node) if step.uid != candidate.pod.uid]
         if late := next((step for step in others if surge_of(self.open[step]).phase not in _REPLACED), None):
             return Refusal(PLAN_ACTIVE, f"the replacement of {late} is not Ready yet")
-        if (refusal := self._check_again(candidate, ledger)) is not None:
+        if (refusal := self._check_again(candidate, record_list)) is not None:
             return refusal
         self._cleared.add(candidate.pod.uid)
         held = next((step for step in others if step.uid not in self._cleared), None)
         return None if held is None else Refusal(PLAN_ACTIVE, f"{held} leaves with it, and may not go yet")
 
-    def _check_again(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
-        """Check the plan's rails against fresh state before a surge evicts its pod.
+    def _check_again(self, candidate: Candidate, record_list: RecordList) -> Refusal | None:
+        """Check the plan's safety checks against fresh state before a surge evicts its pod.
 
         If the plan must stop, a temporary refusal is returned, and the plan's next poll undoes the surge.
         """
@@ -149,7 +149,7 @@ class PlanSurges:
         deps = self._deps
         freed = candidate.node if self._companions(candidate.node) else None  # a destination's pods are read anew
         context = deps.reread(
-            Victim(candidate=candidate, destination=freed), ledger, deps.policy().policy, load=self._load
+            Victim(candidate=candidate, destination=freed), record_list, deps.policy().policy, load=self._load
         )
         if isinstance(context, Refusal):
             return context

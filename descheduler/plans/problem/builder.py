@@ -33,17 +33,17 @@ from descheduler.plans.problem.items import (
     replacement_amounts,
 )
 from descheduler.plans.problem.node_bound_pods import reserve_tied_sites, with_tied_pods
+from descheduler.plans.problem.objective_limits import ServiceLimits
 from descheduler.plans.problem.partition import NOT_PLACED, PodPartition, PodsToJudge, partition_pods
-from descheduler.plans.problem.slo_limits import ServiceLimits
 from descheduler.plans.problem.without_headroom import HeadroomExceptions
 from descheduler.solver.problem import Item, Problem, Site
 from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.headroom import spare_load
 from policies.buoyancy.saturation import Anchors, per_unit
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
-from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.verdict.intents import EXCHANGE, KEEP_ROOM, MAKE_ROOM, PLACE_AFTER_MOVES, PLACE_PENDING
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
@@ -93,9 +93,9 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
 
 
 def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, ...]:
-    """Return whether each node accepts any pod at all. One that is congested, for example, does not."""
+    """Return whether each node accepts any pod at all. One that is overloaded, for example, does not."""
     return tuple(
-        allowed_nodes(PLACE_PENDING, forecast_cluster(layout.context, measured.standings, layout.context.troubled))(
+        allowed_nodes(PLACE_PENDING, forecast_cluster(layout.context, measured.standings, layout.context.recovering))(
             None
         ).tolist()
     )
@@ -148,7 +148,7 @@ class BuiltProblem:
     UID. `ignored_resources` are requested by pods but not modelled. `arriving` has the requests of replacements that
     are larger than their pods. `preempts_up_to` is the highest priority of the placeholder pods that the plan expects
     to be preempted. `surge_only` has the UIDs of pods that can move only by surging. `misplaced` says by UID why a
-    pod must leave a node that is not congested. `limits` must be applied to the problem for each solve.
+    pod must leave a node that is not overloaded. `limits` must be applied to the problem for each solve.
     """
 
     context: EvictionContext
@@ -182,7 +182,7 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     to_judge: PodsToJudge | None = None,
     exchange_on: str | None = None,
 ) -> BuiltProblem:
-    """Build the problem for a context prepared by `policies.eviction.rails.order.under_plan`.
+    """Build the problem for a context prepared by `policies.eviction.checks.order.under_plan`.
 
     `relief` has the UIDs of pods that must leave their nodes. `resting` has the (workload, node) pairs that are cooling
     down after a failed plan. `placeholders` stand for the spare capacity of `plan.keepRoom`; if given, they are placed
@@ -222,7 +222,7 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     else:
         highest = None
     layout = ProblemLayout.of(context, partition)
-    admits = context.purpose == RULE  # a congested site accepts nothing until `HeadroomExceptions` opens it
+    admits = context.purpose == RULE  # an overloaded site accepts nothing until `HeadroomExceptions` opens it
     placing = PLACE_AFTER_MOVES if admits else PLACE_PENDING
     demand = ResourceDemand.of(layout)
     allowed: Callable[[Pod], Mask] = allowed_nodes(intent, layout.forecast)
@@ -330,7 +330,7 @@ def item_of(
     return Item(
         key=pod.uid,
         requests=requests,
-        tier=_tier(pod, priorities, displaces=pod.preempts and not layout.context.unheld),
+        tier=_tier(pod, priorities, displaces=pod.preempts and not layout.context.unreserved),
         eligible=eligible,
         node=layout.row_of(pod),
         weight=1 if pod.node is None else move_cost(pod, layout.context.policy),

@@ -10,15 +10,15 @@ import numpy as np
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem.builder import BuiltProblem, build
 from descheduler.plans.problem.kept_room import build_for_room
+from descheduler.plans.problem.objective_limits import limit_steps
 from descheduler.plans.problem.partition import PodsToJudge
 from descheduler.plans.problem.relief import for_relief
 from descheduler.plans.problem.shortlist import shortlisted_pods
-from descheduler.plans.problem.slo_limits import limit_steps
 from descheduler.plans.problem.violations import build_for_violations
 from descheduler.solver.solution import Proof, Solution
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import kept_room
-from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.verdict.judging import GONE
 from policies.plans.kept_room import moves_left, why_not_quiet
 from policies.plans.lifecycle import SolveConditions, SolvedStates, SolveLoad, state_hash

@@ -17,10 +17,10 @@ import numpy as np
 from descheduler.plans.problem.eviction_budgets import OutrightBudgets, without_members
 from descheduler.plans.problem.items import ProblemLayout, ResourceDemand, grouped
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
-from policies.eviction.rails import history, max_in_flight
-from policies.eviction.rails.checkpoints import evictions_left, moves_as_job, moves_with_siblings
-from policies.eviction.rails.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
-from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.checks import history, max_in_flight
+from policies.eviction.checks.checkpoints import evictions_left, moves_as_job, moves_with_siblings
+from policies.eviction.checks.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
+from policies.eviction.checks.surge import find_obstacle
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING, Intent
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
@@ -362,7 +362,7 @@ def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
     """Return the disruption budgets that follow from PDBs, workloads and the remaining eviction limits.
 
     Budgets that no plan could exceed are left out. For example, if a plan may disrupt only one pod per workload, a
-    workload's minimum of Ready pods and its eviction limit need no budget: a rail has already excluded the pods that
+    workload's minimum of Ready pods and its eviction limit need no budget: a check has already excluded the pods that
     have no allowance left.
     """
     return all_budgets(layout)[0]

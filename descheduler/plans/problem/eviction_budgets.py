@@ -24,7 +24,7 @@ class OutrightBudgets:
     def broken_by(self, plan: Plan, problem: Problem, context: EvictionContext) -> tuple[Budget, ...]:
         """Return the budgets that a plan's outright evictions exceed."""
         plain = {step.uid for step in plan.disruptions if not step.surge}
-        if len(plain) <= 1:  # the rails have passed each pod alone
+        if len(plain) <= 1:  # the safety checks have passed each pod alone
             return ()
         in_turn = _exceeded(self.at_once, plain, problem)
         waiting = _without_room(plan, context) if in_turn else set()

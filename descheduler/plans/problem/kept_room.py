@@ -9,10 +9,10 @@ from dataclasses import replace
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem.builder import BuiltProblem, build
 from descheduler.solver.problem import Budget
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import KeptRoom, placeholder
 from policies.eviction.placeholders import find_placeholders, looks_like_placeholder
-from policies.eviction.rails.order import WorkloadOnNode
 from policies.plans.kept_room import moved_lately, moves_left
 from policies.plans.purposes.registry import KEPT_ROOM
 from policies.values.pods import Pod

@@ -11,11 +11,11 @@ from typing import Final
 from descheduler.plans.problem.items import grouped
 from descheduler.plans.problem.partition import NOT_PLACED, PodPartition
 from descheduler.solver.problem import Problem
+from policies.eviction.checks.order import WorkloadOnNode
+from policies.eviction.checks.storage import why_devices_uncounted
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import WorkloadOnNode
-from policies.eviction.rails.storage import why_devices_uncounted
 from policies.plans.node_bound_pods import granted, room_at_kubelet, tie_of, tied_node, why_tie_is_ignored
-from policies.plans.unheld import left_out_of_turn
+from policies.plans.unreserved import left_out_of_turn
 from policies.values.cluster import why_unusable
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod

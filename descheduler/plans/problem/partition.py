@@ -6,10 +6,10 @@ from dataclasses import dataclass, field, replace
 from itertools import tee
 from typing import Final
 
+from policies.eviction.checks.order import WorkloadOnNode
+from policies.eviction.checks.storage import why_devices_uncounted
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, representative_pod
-from policies.eviction.rails.order import WorkloadOnNode
-from policies.eviction.rails.storage import why_devices_uncounted
 from policies.eviction.verdict.surge_or_evict import release_for_plan
 from policies.feasibility.occupancy import (
     attachments,
@@ -18,7 +18,7 @@ from policies.feasibility.occupancy import (
 from policies.feasibility.replacement import Replacements
 from policies.plans.autoscalers import check_autoscaler
 from policies.plans.coming_room import left_to_coming_room
-from policies.plans.unheld import left_out_of_turn, scope_of_waiting, why_out_of_reach
+from policies.plans.unreserved import left_out_of_turn, scope_of_waiting, why_out_of_reach
 from policies.scope import PodScope
 from policies.surge.state_machine import UNSCHEDULABLE_FOR
 from policies.values.cluster import Cluster
@@ -55,7 +55,7 @@ What to do: No action is needed.
 _NOT_JUDGED: Final = Refusal(_NOT_JUDGED_REASON, "its node is not among those that this search tried")
 
 type PodsToJudge = Callable[[Sequence[Pod], Sequence[Pod], EvictionContext], Iterable[Pod]]
-"""Given the bound and the pending pods, returns those of the bound ones that are put before the rails."""
+"""Given the bound and the pending pods, returns those of the bound ones that are put before the safety checks."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -93,7 +93,7 @@ def partition_pods(
 ) -> PodPartition:
     """Group the live pods by their role in a plan.
 
-    `relief` has the UIDs of the pods that must leave their nodes. The rails take that for relief, unless `rule`
+    `relief` has the UIDs of the pods that must leave their nodes. The safety checks take that for relief, unless `rule`
     names another purpose.
     """
     scope = scope_of_waiting(context)
@@ -130,7 +130,7 @@ def _held(
 ) -> tuple[dict[str, Refusal], set[str]]:
     """Return why each immovable pod must stay, by UID, and the UIDs of pods that cannot simply be evicted.
 
-    A pod must stay if a rail refuses to move it or if it shares a single-node volume.
+    A pod must stay if a safety check refuses to move it or if it shares a single-node volume.
     """
     fixed = dict[str, Refusal]()
     surge_only = set[str]()

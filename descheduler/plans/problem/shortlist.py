@@ -11,9 +11,9 @@ from typing import Final
 import numpy as np
 
 from descheduler.plans.problem.constraints import nodes_that_fit_if_empty
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import without_moves
-from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.verdict.intents import PLACE_AFTER_MOVES
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.eviction.verdict.surge_or_evict import release_for_plan
@@ -33,7 +33,7 @@ _FEW_PODS: Final = 1000
 # The rest is arbitrary.
 _LEAST_NODES: Final = 8  # and two more for each waiting pod
 _MOST_KINDS: Final = 20  # of waiting pods: so many of the newest, and as many of the others
-_MOST_ASKED: Final = 5000  # pods put before the rails while choosing; about a second
+_MOST_ASKED: Final = 5000  # pods put before the safety checks while choosing; about a second
 _ASIDE: Final = 4  # nodes that a waiting pod does not go to, but whose pods may make way
 _TURN: Final = 60  # seconds, after which other nodes are drawn
 

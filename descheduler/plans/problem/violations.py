@@ -6,8 +6,8 @@ from operator import add
 
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem.builder import BuiltProblem, build
+from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import WorkloadOnNode
 from policies.plans.purposes.violations import MisplacedPod
 
 

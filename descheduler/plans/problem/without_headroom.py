@@ -23,7 +23,7 @@ from policies.values.resources import CPU
 from policies.values.signals import Floats
 
 _MOST_SIZES: Final = 100  # each is compared with every node, and no plan makes room for more
-_WHOLE: Final = 1000  # the parts into which a congested node's excess is divided
+_WHOLE: Final = 1000  # the parts into which an overloaded node's excess is divided
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -118,7 +118,7 @@ class HeadroomExceptions:
                     yield pod, site
 
     def _cooled(self, problem: Problem) -> Problem:
-        """Open congested sites to the pending items, each of which needs pods to leave that make up the excess."""
+        """Open overloaded sites to the pending items, each of which needs pods to leave that make up the excess."""
         closed = [(at, site) for at, site in enumerate(problem.sites) if not site.accepts]
         for resource, column in self.columns.items():
             loads = ((at, site, self.measured.load_of(site.name, resource)) for at, site in closed)

@@ -1,4 +1,4 @@
-"""Makes a search in a large cluster yield to other work. Most of its time goes into the rails of each pod."""
+"""Makes a search in a large cluster yield to other work. Most of its time goes into the safety checks of each pod."""
 
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from descheduler.plans.problem.by_purpose import ComputedPlan, GivenMoves, SolveInput
 from descheduler.plans.solve.from_solution import PLAN_SIZE, count_pods, entry_for
-from policies.eviction.rails.surge import NO_SURGE
+from policies.eviction.checks.surge import NO_SURGE
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.replacement import Replacements
 from policies.plans.reservations import kind_of
@@ -20,7 +20,7 @@ def plan_given_moves(moves: GivenMoves, question: SolveInput, template: Plan) ->
     """Fill `template` with the moves, in the order that lets most of them surge, and validate the plan."""
     answer = _plan(moves, question, template)
     if isinstance(answer, Refusal):
-        return ComputedPlan(why_none=answer.rail, refusal=answer, question=question)
+        return ComputedPlan(why_none=answer.check, refusal=answer, question=question)
     return ComputedPlan(plan=answer, state=" ".join(moves.targets), question=question)
 
 

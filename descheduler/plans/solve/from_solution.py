@@ -11,7 +11,7 @@ from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
 from descheduler.solver.problem import PodAffinity, Problem
 from descheduler.solver.solution import Assignment, Solution
-from policies.eviction.rails.checkpoints import job_of
+from policies.eviction.checks.checkpoints import job_of
 from policies.feasibility.replacement import Replacements
 from policies.model.plan import MOST_ENTRIES
 from policies.plans import reservations

@@ -55,10 +55,10 @@ def solve_with_own_use(
         answer = _judge(computed.plan, context, question, surge_only=computed.built.surge_only)
         if isinstance(answer, Plan):
             return _with_less_loss(replace(computed, plan=answer), asked, solve, measure=measure, stop=stop)
-        if answer.rail != NO_HEADROOM or solves == _MOST_SOLVES or stop.is_set():
+        if answer.check != NO_HEADROOM or solves == _MOST_SOLVES or stop.is_set():
             # Without a state, the cluster does not count as solved.
-            state = first.state if answer.rail in {NO_HEADROOM, RELIEF_GAIN, RELIEF_SPREAD} else ""
-            return replace(computed, plan=None, why_none=answer.rail, refusal=answer, state=state, question=question)
+            state = first.state if answer.check in {NO_HEADROOM, RELIEF_GAIN, RELIEF_SPREAD} else ""
+            return replace(computed, plan=None, why_none=answer.check, refusal=answer, state=state, question=question)
         load = measure(pods_concerned(moved, (step.target for step in computed.plan.disruptions), context))
         asked = _knowing(asked, load)
         computed = solve(asked)

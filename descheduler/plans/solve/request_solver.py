@@ -14,7 +14,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
 
-from descheduler.ledger.store import Ledger, on_one_clock
 from descheduler.plans import outcome
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.measurements import NOTHING_MEASURED
@@ -37,6 +36,7 @@ from descheduler.plans.solve.preferred_targets import PAPER_SOLVERS, with_prefer
 from descheduler.plans.solve.replicas_apart import with_replicas_apart
 from descheduler.plans.solve.second_solves import solve_in_stages
 from descheduler.plans.solve.solution_review import SolutionReview
+from descheduler.records.store import RecordList, on_one_clock
 from descheduler.solver.opening import options_of
 from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
@@ -229,7 +229,7 @@ def _with_answer(computed: ComputedPlan, answer: Plan | Refusal, question: Solve
     if isinstance(answer, Plan) and answer.entries:
         answer = question.purpose.check_solution(answer, question.context) or answer
     if isinstance(answer, Refusal):
-        return replace(computed, why_none=answer.rail, refusal=answer)
+        return replace(computed, why_none=answer.check, refusal=answer)
     if not answer.entries:
         return replace(computed, why_none=str(proof))
     return replace(computed, plan=answer)
@@ -368,7 +368,7 @@ class RequestSolver:
     memory: PlannerState
     request: PlanRequest
     loaded: LoadedPolicy
-    ledger: Ledger
+    record_list: RecordList
     queue: PlanRequestQueue
     give_way: Callable[[], None] | None = None
 
@@ -469,8 +469,8 @@ class RequestSolver:
         snapshot = self._read_cluster(since)
         if isinstance(snapshot, PlanningResult):
             return snapshot
-        cluster, ledger = on_one_clock(snapshot, self.ledger)
-        context = deps.context(cluster, ledger, self.loaded.policy, deps.load, observing=observing)
+        cluster, record_list = on_one_clock(snapshot, self.record_list)
+        context = deps.context(cluster, record_list, self.loaded.policy, deps.load, observing=observing)
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         deps.metrics.pending.set(pending)
         # Most periodic requests find no pod waiting, and building the problem only to learn that is expensive.

@@ -9,7 +9,7 @@ from descheduler.plans.problem.without_headroom import closed_to_moves
 from descheduler.plans.solve.lower_priority import Solved
 from descheduler.solver.problem import Budget
 from descheduler.solver.solution import Proof
-from policies.eviction.rails.max_in_flight import is_paced_plan
+from policies.eviction.checks.max_in_flight import is_paced_plan
 from policies.eviction.slow_starts import extra_wait, last_start
 from policies.model.plan import USUAL_GRACE
 from policies.values.evictions import Refusal

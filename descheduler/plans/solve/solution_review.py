@@ -17,7 +17,7 @@ from descheduler.plans.solve.competing_pods import without_contests
 from descheduler.plans.solve.from_solution import to_plan
 from descheduler.plans.solve.surge_limits import first_problem, within_outright_budgets, without_stuck_parts
 from descheduler.solver.solution import Solution, Stop
-from policies.eviction.rails.surge import NO_SURGE
+from policies.eviction.checks.surge import NO_SURGE
 from policies.plans.competing_pods import Contest, find_contests
 from policies.plans.surges import order_surges
 from policies.values.evictions import Refusal
@@ -51,7 +51,7 @@ class SolutionReview:
             return plan
         plan, stuck_steps = order_surges(plan, built.context, surge_only=built.surge_only)
         # Another pod can take the freed room only if no extender reserves it.
-        contests = list(find_contests(plan, built.context, before_keepers=True)) if built.context.unheld else []
+        contests = list(find_contests(plan, built.context, before_keepers=True)) if built.context.unreserved else []
 
         if stuck_steps:
             return self._avoid_stuck_steps(built, plan, stuck_steps)

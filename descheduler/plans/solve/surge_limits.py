@@ -19,7 +19,7 @@ from policies.plans.surges import can_surge
 from policies.values.plans import Plan, PlanEntry
 
 type _Narrowing = Callable[[BuiltProblem, Sequence[PlanEntry]], BuiltProblem]
-_UNHELD_RETRIES: Final = 4  # arbitrary
+_UNRESERVED_RETRIES: Final = 4  # arbitrary
 
 
 def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
@@ -95,12 +95,12 @@ NARROWINGS: Final[tuple[_Narrowing, ...]] = (
 
 def first_problem(built: BuiltProblem) -> tuple[BuiltProblem, list[_Narrowing]]:
     """Return the problem to solve first, and its narrowings. If all pods must surge, the last leaves no plan."""
-    if built.context.unheld:
-        return _to_free_nodes(built, ()), [*[_pin_stuck] * _UNHELD_RETRIES, _pin_all]
+    if built.context.unreserved:
+        return _to_free_nodes(built, ()), [*[_pin_stuck] * _UNRESERVED_RETRIES, _pin_all]
     return built, list(NARROWINGS if built.surge_only else ())
 
 
 def without_stuck_parts(built: BuiltProblem, plan: Plan, stuck: Sequence[PlanEntry]) -> BuiltProblem | None:
-    """Narrow an unheld problem to the moves that work, if they seat any pod. The other pods get the next plan."""
+    """Narrow an unreserved problem to the moves that work, if they seat any pod. The other pods get the next plan."""
     working = {step.uid for step in without_steps(plan, stuck, evicted=()).disruptions}
-    return _pin(built, built.surge_only - working) if working and built.context.unheld else None
+    return _pin(built, built.surge_only - working) if working and built.context.unreserved else None

@@ -12,14 +12,14 @@ from typing import Any, Final
 from descheduler.plans.problem.by_purpose import ComputedPlan, SolveInput
 from descheduler.plans.solve.request_solver import MIN_SOLVE_SECONDS, PendingExplanation, PlanSolver
 from descheduler.solver.solution import Proof, Stop
+from policies.eviction.checks.history import COOL_DOWN, JUST_MOVED, REFUSED_LATELY
+from policies.eviction.checks.order import FAILED_PLAN
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.history import COOL_DOWN, JUST_MOVED, REFUSED_LATELY
-from policies.eviction.rails.order import FAILED_PLAN
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.plans.barriers import Barrier, BarrierKind, barriers, lift
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.targets import PlanTargets
-from policies.plans.unheld import OTHER_TURN
+from policies.plans.unreserved import OTHER_TURN
 from policies.values.evictions import Refusal
 from policies.values.messages import without_pod_name
 from policies.values.plans import Plan, PlanEntry
@@ -48,7 +48,7 @@ def left_out_among(pods: Iterable[Pod], computed: ComputedPlan | None) -> Iterat
     """Yield those of these pods that were no part of the problem, each with the reason."""
     reasons = computed.built.left_out if computed and computed.built else {}
     for pod in pods:
-        if (why := reasons.get(pod.uid)) is not None and why.rail != OTHER_TURN:
+        if (why := reasons.get(pod.uid)) is not None and why.check != OTHER_TURN:
             yield pod, why
 
 
@@ -61,7 +61,7 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
     solution = computed.solution
     if question is not None and question.purpose.background:
         return None
-    if computed.refusal is not None and computed.refusal.rail == NO_HEADROOM:
+    if computed.refusal is not None and computed.refusal.check == NO_HEADROOM:
         return PendingExplanation(cause=f"{_BY_LOAD}: {computed.refusal.message}")
     contested = computed.built.contested if computed.built else {}
     if rival := next((contested[pod.uid] for pod in waiting(computed) if pod.uid in contested), None):
@@ -176,7 +176,7 @@ class _BarrierSearch:
 
 
 def _no_room(found: ComputedPlan) -> PendingExplanation:
-    """Return the verdict if no setting is in the way. Name a pod that stays only for now, or only in an unheld plan."""
+    """Return the verdict if no setting is in the way. Name a pod that stays only for now, or in an unreserved plan."""
     if (built := found.built) is None:
         return PendingExplanation()
     problem = built.problem
@@ -184,11 +184,11 @@ def _no_room(found: ComputedPlan) -> PendingExplanation:
     wanted = {
         built.nodes[at] for item in problem.items if item.node is None for at in problem.eligibility[item.eligible]
     }
-    unheld = built.context.unheld
-    notable = (uid for uid, why in built.fixed.items() if why.rail in _FOR_NOW or (unheld and why.no_surge))
+    unreserved = built.context.unreserved
+    notable = (uid for uid, why in built.fixed.items() if why.check in _FOR_NOW or (unreserved and why.no_surge))
     pod = next((pods[uid] for uid in notable if pods[uid].node in wanted), None)
     named = "" if pod is None else f"; {pod} stays: {without_pod_name(built.fixed[pod.uid].message, pod)}"
-    return PendingExplanation(cause=_NO_SURGES + named if unheld else named and _NOT_YET + named)
+    return PendingExplanation(cause=_NO_SURGES + named if unreserved else named and _NOT_YET + named)
 
 
 def _entries(computed: ComputedPlan) -> tuple[PlanEntry, ...]:

@@ -7,7 +7,7 @@ Read `judging.py` first. docs/design/moves.md#choosing-a-destination gives the r
 
 * `surge_or_evict.py` decides whether the pod leaves by a surge or by an eviction.
 * `nodes.py` says which nodes it must keep off, and `working_nodes.py` which of them may be broken.
-* `slo_limits.py` says whether it would make a service miss its objective.
+* `objective_limits.py` says whether it would make a service miss its objective.
 * `destinations.py` finds the nodes where it fits and gains, and the best of them.
 * `moved_in_vain.py` drops the destinations that an earlier move has tried without success.
 

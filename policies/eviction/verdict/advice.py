@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from policies.eviction.checks.order import RefusalDuration, checks_for
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import RefusalDuration, rails_for
 from policies.eviction.remedies import LIFTED_BY_OPT_IN, opted_in
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.values.evictions import Candidate, Refusal
@@ -14,7 +14,7 @@ from policies.values.surges import SURGE
 
 def with_whole_advice(refusal: Refusal, candidate: Candidate, context: EvictionContext) -> Refusal:
     """If a refusal names the opt-in, add what would still keep the pod once its workload has that."""
-    if refusal.rail not in LIFTED_BY_OPT_IN or MOVE_FOR_LOAD not in refusal.message:
+    if refusal.check not in LIFTED_BY_OPT_IN or MOVE_FOR_LOAD not in refusal.message:
         return refusal
     pod = candidate.pod
     named = tuple(annotation for annotation in (MOVE_FOR_LOAD, SURGE) if annotation in refusal.message)
@@ -36,6 +36,6 @@ def _find_rest(candidate: Candidate, annotations: tuple[str, ...], context: Evic
     changed = replace(candidate, pod=pod)
     # Advice is worth no request to the API server.
     offline = replace(context, surge_obstacle=lambda _: None, autoscaler_of=lambda _: None)
-    rails = (rail for rail in rails_for(changed) if rail.lasts or rail.duration is RefusalDuration.LASTING)
-    found = find_protections(changed, offline, rails, surge_first=True)
+    checks = (check for check in checks_for(changed) if check.lasts or check.duration is RefusalDuration.LASTING)
+    found = find_protections(changed, offline, checks, surge_first=True)
     return next((one.refusal.message for one in found if one.hold is RefusalDuration.LASTING), None)

@@ -27,11 +27,11 @@ from numpy.typing import NDArray
 from policies.buoyancy.headroom import BatchMoveScores, lacks_headroom, move_effects
 from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
 from policies.buoyancy.saturation import below
+from policies.eviction.checks.history import moves_that_led_to
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.going_back import cores_back_home
 from policies.eviction.overload_gain import OverloadGain
-from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.spreading import must_keep_spread, spread_of
 from policies.eviction.verdict.intents import (
     GO_BACK,
@@ -44,7 +44,7 @@ from policies.eviction.verdict.intents import (
     intent_of,
 )
 from policies.eviction.verdict.nodes import closed_nodes, last_resorts
-from policies.eviction.verdict.slo_limits import intolerable_nodes
+from policies.eviction.verdict.objective_limits import intolerable_nodes
 from policies.eviction.verdict.working_nodes import unproven_nodes
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Counts, Mask, Occupancy
@@ -69,8 +69,8 @@ _CLAUSES: Final = ("that ", "with ", "where ", "whose ", "on which ")  # begin t
 class Destination:
     """A destination node and the headroom it would have after receiving the pod.
 
-    If the filter takes SLO slack into account, `headroom` holds the node's buoyancy. It is NaN for an unmeasured node,
-    and such nodes rank last.
+    If the filter takes objective slack into account, `headroom` holds the node's buoyancy. It is NaN for an unmeasured
+    node, and such nodes rank last.
     """
 
     node: str
@@ -154,10 +154,10 @@ def destinations(
     context: EvictionContext,
     *,
     standings: Mapping[str, NodeStanding],
-    troubled: Collection[str],
+    recovering: Collection[str],
 ) -> DestinationSearch:
     """Build a new forecast and search it for a single candidate's destinations."""
-    return search_destinations(candidate, forecast_cluster(context, standings, troubled))
+    return search_destinations(candidate, forecast_cluster(context, standings, recovering))
 
 
 def search_destinations(
@@ -308,17 +308,17 @@ def _unsuitable(candidate: Candidate, intent: Intent, forecast: ClusterForecast)
         yield RejectedNodes("source not fully measured", everywhere)
     if intent.yields_to_relief and source is not None and _awaits_relief(candidate.node, source, forecast):
         yield RejectedNodes("source overloaded, and about to be relieved", everywhere)
-    # Congested nodes are rejected later, so that a refusal can say how much headroom they would have.
-    yield from closed_nodes(candidate.pod, replace(intent, ignores=intent.ignores | Nodes.CONGESTED), forecast)
+    # Overloaded nodes are rejected later, so that a refusal can say how much headroom they would have.
+    yield from closed_nodes(candidate.pod, replace(intent, ignores=intent.ignores | Nodes.OVERLOADED), forecast)
     yield from gain_of(candidate).rejects(candidate, forecast)
     if not intent.restores and must_keep_spread(candidate, forecast.context.tolerances):
         yield RejectedNodes("that would cost its workload a node or a zone", spread_of(candidate, forecast).shrinks)
 
 
 def _awaits_relief(node: str, standing: NodeStanding, forecast: ClusterForecast) -> bool:
-    """Return whether a node is oversubscribed, but not yet for long enough for a rule for load to act."""
+    """Return whether a node is saturated, but not yet for long enough for a rule for load to act."""
     limit = forecast.context.policy.buoyancy.deschedule_below
-    return node not in forecast.troubled and bool(below(1.0 - max(standing.scores.values()), limit))
+    return node not in forecast.recovering and bool(below(1.0 - max(standing.scores.values()), limit))
 
 
 def _keep_with_headroom(
@@ -339,8 +339,8 @@ def _keep_with_headroom(
         useful.close(lacks_headroom(scores, forecast.load_of(candidate), policy), "too busy")
         return headroom
     lacking = lacks_headroom(forecast.scores, forecast.load_of(candidate), policy)
-    if intent.may_congest:
-        # A repair matters more than spare headroom. A node is rejected only if the pod would make it oversubscribed,
+    if intent.may_overload:
+        # A repair matters more than spare headroom. A node is rejected only if the pod would make it saturated,
         # and also busier than the node that the pod leaves.
         source = forecast.standing_of(candidate.node)
         source_headroom = 1.0 - max(source.scores.values()) if source else 1.0
@@ -348,7 +348,7 @@ def _keep_with_headroom(
     if buoyancy.include_slack == "filter":
         headroom = np.minimum(headroom, forecast.slack)
         lacking = lacking | below(forecast.slack, minimum)
-    useful.close(lacking | forecast.congested, f"too busy (threshold {format_share(1 - minimum)})")
+    useful.close(lacking | forecast.overloaded, f"too busy (threshold {format_share(1 - minimum)})")
     if intent.for_load and useful.open.any():
         _keep_with_net_gain(candidate, intent, forecast, useful)
     return headroom

@@ -14,10 +14,10 @@ from dataclasses import dataclass, replace
 from enum import Flag, auto
 from typing import Final
 
+from policies.eviction.checks.two_copies import Copies
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain, best_first
-from policies.eviction.rails.two_copies import Copies
 from policies.eviction.steering import node_at_risk, why_move_would_miss
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask
@@ -62,11 +62,11 @@ class Nodes(Flag):
     UNMEASURED = auto()  # lacks the score of some other resource than its disks
     UNSETTLED = auto()  # has only just joined, or was unready within the last `minPodAge`
     CLOSED = auto()  # is being emptied by consolidation
-    TROUBLED = auto()  # has a sustained overload, or has not yet recovered from one
+    RECOVERING = auto()  # has a sustained overload, or has not yet recovered from one
     SICK = auto()  # has a node condition for which a rule evicts pods
     UNSIZED = auto()  # is about to receive a pod whose load is unknown
     EMPTY = auto()  # is left empty, so that the autoscaler can remove it
-    CONGESTED = auto()  # has less headroom than `buoyancy.filterBelow`
+    OVERLOADED = auto()  # has less headroom than `buoyancy.filterBelow`
     CAUSING_REPAIRS = auto()  # the pod would break a constraint there, and another rule would then move pods
     STEERED = auto()  # the workload is steered away from it after a recent eviction
     LEFT_LATELY = auto()  # the pod was moved off it within the hour, for a reason that still holds
@@ -100,9 +100,9 @@ class Intent:
     restores: bool = False
     # Whether it waits while no node at all is measured, although the policy has signals.
     needs_signals: bool = False
-    # Whether the pod may congest a node as a last resort, if that is not oversubscribed or hotter than the source.
-    may_congest: bool = False
-    # Whether it leaves a node alone that has just become oversubscribed, so as not to delay its relief.
+    # Whether the pod may overload a node as a last resort, if that is not saturated or hotter than the source.
+    may_overload: bool = False
+    # Whether it leaves a node alone that has just become saturated, so as not to delay its relief.
     yields_to_relief: bool = False
     # Whether `steering.reserveDestination` applies.
     reserves: bool = True
@@ -132,11 +132,11 @@ CORRECTION: Final = replace(LOAD, for_load=False)
 GO_BACK: Final = replace(
     CORRECTION,
     restores=True,
-    ignores=Nodes.EMPTY | Nodes.LEFT_LATELY | Nodes.STEERED | Nodes.TROUBLED | Nodes.CONGESTED | Nodes.SLOW,
+    ignores=Nodes.EMPTY | Nodes.LEFT_LATELY | Nodes.STEERED | Nodes.RECOVERING | Nodes.OVERLOADED | Nodes.SLOW,
 )
 # Fixes a broken constraint. Repairs and optional moves ignore CAUSING_REPAIRS, as their own test is stricter.
 REPAIR: Final = Intent(
-    may_congest=True,
+    may_overload=True,
     ignores=Nodes.CAUSING_REPAIRS,
     last_resort=_URGENT_LAST_RESORTS | Nodes.UNMEASURED | Nodes.EMPTY,
 )
@@ -156,12 +156,14 @@ PLACE_PENDING: Final = Intent(
     ignores=_PLANNED | Nodes.UNSETTLED | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
     last_resort=_URGENT_LAST_RESORTS | Nodes.UNMEASURED | Nodes.SLOW,
 )
-# Places a pending pod on a node that may be congested until the plan's moves have taken load off it.
-PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.CONGESTED | Nodes.TROUBLED)
+# Places a pending pod on a node that may be overloaded until the plan's moves have taken load off it.
+PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.OVERLOADED | Nodes.RECOVERING)
 # Moves a running pod out of another pod's way.
 MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS)
 # Moves a pod to an overloaded node, in exchange for one that uses more.
-EXCHANGE: Final = replace(MAKE_ROOM, needs_signals=True, ignores=MAKE_ROOM.ignores | Nodes.TROUBLED | Nodes.CONGESTED)
+EXCHANGE: Final = replace(
+    MAKE_ROOM, needs_signals=True, ignores=MAKE_ROOM.ignores | Nodes.RECOVERING | Nodes.OVERLOADED
+)
 # Moves a pod in order to free the room that `plan.keepRoom` asks for.
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM, last_resort=Nodes.SLOW_FOR_A_SERVICE)
 # Packs pods on fewer nodes. The solver's input already sets the kept room aside, so it is not checked again.

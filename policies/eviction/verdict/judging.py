@@ -2,7 +2,7 @@
 
 `judge` gives the verdict when a pod is chosen. `surge_or_evict.py` picks the method, and has it checked in this order:
 
-1. The safety checks (the rails), such as the pod's PDB and the eviction limits.
+1. The safety checks (the safety checks), such as the pod's PDB and the eviction limits.
 2. The destination: some node must fit the replacement, and the move there must help.
 3. The landing: kube-scheduler places the replacement, and must not be likely to pick a node where it does harm.
 
@@ -19,11 +19,11 @@ from typing import Final
 import numpy as np
 
 from policies.buoyancy.headroom import lacks_headroom
+from policies.eviction.checks.order import first_refusal
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.landing import predict_scores
-from policies.eviction.rails.order import first_refusal
 from policies.eviction.steering import likelier_landings, likely_node
 from policies.eviction.verdict.destinations import (
     MAX_ALTERNATIVES,
@@ -47,7 +47,7 @@ from policies.eviction.verdict.intents import (
 )
 from policies.eviction.verdict.moved_in_vain import promising_destinations
 from policies.eviction.verdict.nodes import closed_nodes, nodes_with_kept_room, why_closed
-from policies.eviction.verdict.slo_limits import check_tolerated
+from policies.eviction.verdict.objective_limits import check_tolerated
 from policies.eviction.verdict.surge_or_evict import surge_or_evict
 from policies.feasibility.pod_filters import why_infeasible
 from policies.values.evictions import Action, Candidate, Refusal, Scope, Victim
@@ -76,7 +76,7 @@ def recheck(
     victim: Victim,
     context: EvictionContext,
     standings: Mapping[str, NodeStanding],
-    troubled: Collection[str],
+    recovering: Collection[str],
 ) -> Refusal | None:
     """Return why a victim must no longer be evicted, or None if it still may be.
 
@@ -95,7 +95,7 @@ def recheck(
         return refusal
     if candidate.action is Action.CLEAN_UP:
         return None  # a clean-up needs no destination
-    forecast = forecast_cluster(context, standings, troubled)
+    forecast = forecast_cluster(context, standings, recovering)
     victim = replace(victim, candidate=candidate)
     restarts_in_place = candidate.action is Action.RESTART and victim.destination is None
     return (
@@ -145,8 +145,8 @@ def _check_headroom(
     row = forecast.occupancy.rows.row[node]
     scores = {resource: column.item(row) + shift.get(resource, 0.0) for resource, column in forecast.scores.items()}
     added = {resource: column.item(row) for resource, column in forecast.load_of(candidate).items()}
-    # One half of an exchange goes to a congested node. Only a score that rises counts against them.
-    only_rising = Nodes.CONGESTED in intent.ignores
+    # One half of an exchange goes to an overloaded node. Only a score that rises counts against them.
+    only_rising = Nodes.OVERLOADED in intent.ignores
     for resource, score in scores.items():
         if lacks_headroom({resource: score}, added, policy, freed=freed, only_rising=only_rising):
             message = (
@@ -159,7 +159,7 @@ def _check_headroom(
 
 
 def _check_candidate(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
-    """Judge a candidate whose method is already set: first the rails, then the destination, then the landing."""
+    """Judge a candidate whose method is already set: first the checks, then the destination, then the landing."""
     if (refusal := first_refusal(candidate, forecast.context) or candidate.objection) is not None:
         return refusal
     answer = _pick_destination(candidate, forecast)
@@ -177,7 +177,7 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
         return refusal
     search = search_destinations(candidate, forecast)
     if (refusal := search.refusal()) is not None:
-        if refusal.rail == NO_DESTINATION and _waits_for_new_node(candidate, context):
+        if refusal.check == NO_DESTINATION and _waits_for_new_node(candidate, context):
             reason = f"{candidate.reason}; no node fits, so its replacement will wait for a new one"
             return Victim(candidate=replace(candidate, reason=reason), destination=None)
         # A policy can allow an eviction without a destination. A surge always needs one, since it waits for the

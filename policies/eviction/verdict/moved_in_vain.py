@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from policies.eviction.checks.history import helped, is_unhelpful
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.verdict.destinations import MAX_ALTERNATIVES, Destination, LazyDestinations
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
 from policies.values.formatting import format_duration, format_share

@@ -7,12 +7,12 @@ from typing import Final
 
 import numpy as np
 
+from policies.eviction.checks.history import moves_that_led_to
 from policies.eviction.context import EvictionContext
 from policies.eviction.ended_reasons import has_reason_ended
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.packed_nodes import empty_packed_nodes
-from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.verdict.intents import Intent, Nodes
 from policies.eviction.verdict.platforms import known_platforms
 from policies.eviction.verdict.working_nodes import (
@@ -110,9 +110,9 @@ def _named(reason: str, find: Callable[[ClusterForecast], Iterable[str]]) -> Cal
     return lambda forecast: RejectedNodes(reason, forecast.occupancy.rows.named(find(forecast)))
 
 
-def _congested(forecast: ClusterForecast) -> RejectedNodes:
+def _overloaded(forecast: ClusterForecast) -> RejectedNodes:
     keep = forecast.context.policy.buoyancy.filter_below
-    return RejectedNodes(f"too busy (threshold {format_share(1 - keep)})", forecast.congested)
+    return RejectedNodes(f"too busy (threshold {format_share(1 - keep)})", forecast.overloaded)
 
 
 def _relieved(forecast: ClusterForecast) -> Iterator[str]:
@@ -255,7 +255,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
     Nodes.FAILED_THERE: _named("on which a pod did not start", lambda forecast: _failed_starts(forecast).suspected),
     Nodes.SLOW: _named("that delivers less CPU than it declares", lambda forecast: _slow(forecast).excluded),
     Nodes.CLOSED: _named("closed for consolidation", lambda forecast: forecast.context.view.closed),
-    Nodes.TROUBLED: _named("in trouble", lambda forecast: forecast.troubled),
+    Nodes.RECOVERING: _named("in trouble", lambda forecast: forecast.recovering),
     Nodes.SICK: _named(
         "in a condition that a rule evicts for",
         lambda forecast: sick_nodes(forecast.context.cluster.nodes, forecast.context.policy),
@@ -265,7 +265,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
         "empty, and left for the autoscaler to remove", lambda forecast: empty_packed_nodes(forecast.context)
     ),
     Nodes.RELIEVED: _named("lately relieved for memory", _relieved),
-    Nodes.CONGESTED: _congested,
+    Nodes.OVERLOADED: _overloaded,
 }
 _BY_POD: Final[Mapping[Nodes, Callable[[Pod, ClusterForecast], Iterable[RejectedNodes]]]] = {
     Nodes.OTHER_PLATFORM: _other_platforms,

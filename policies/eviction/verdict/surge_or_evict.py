@@ -1,7 +1,7 @@
 """Decides whether a pod leaves by a surge or by a plain eviction, and what protects it from both.
 
 A rule's move surges if it can, unless its workload is better off without. If the node would run out of memory during a
-surge, the pod is evicted outright where the rails allow that, because the old pod keeps its memory until the
+surge, the pod is evicted outright where the safety checks allow that, because the old pod keeps its memory until the
 replacement has started.
 """
 
@@ -9,10 +9,17 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Final, NamedTuple
 
+from policies.eviction.checks.evicts_first import EVICTS_FIRST, why_surge_is_too_slow
+from policies.eviction.checks.order import (
+    PLAN_CHECKS,
+    RefusalDuration,
+    SafetyCheck,
+    Trait,
+    WorkloadOnNode,
+    first_plan_refusal,
+)
+from policies.eviction.checks.surge import ask_for_obstacle, find_obstacle, why_evict_instead
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.evicts_first import EVICTS_FIRST, why_surge_is_too_slow
-from policies.eviction.rails.order import PLAN_RAILS, Rail, RefusalDuration, Trait, WorkloadOnNode, first_plan_refusal
-from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_evict_instead
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE, UNSAFE_LANDING
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
 from policies.values.messages import prefixed
@@ -21,7 +28,7 @@ from policies.values.pods import MOVE_FOR_LOAD
 type Check = Callable[[Candidate], Victim | Refusal]
 """Judges a candidate by the method that its `surge` names."""
 
-_LIFTED: Final = frozenset(rail.name for rail in PLAN_RAILS if Trait.LIFTED_BY_SURGE in rail.traits)
+_LIFTED: Final = frozenset(check.name for check in PLAN_CHECKS if Trait.LIFTED_BY_SURGE in check.traits)
 _NO_NODE: Final = SurgeObstacle(ObstacleKind.NO_NODE, "no suitable node for the replacement while the old pod runs")
 
 
@@ -47,15 +54,15 @@ def surge_or_evict(
     surged = check(replace(candidate, surge=True))
     if isinstance(surged, Victim):
         return _after_asking(surged, context, lambda: plain or check(candidate)) if asking else surged
-    # If both fail, the missing node is reported: a plan can mend that, and the rails have let the surge pass.
-    if surged.rail in NO_SUITABLE_NODE and isinstance(plain := plain or check(candidate), Victim):
+    # If both fail, the missing node is reported: a plan can mend that, and the safety checks have let the surge pass.
+    if surged.check in NO_SUITABLE_NODE and isinstance(plain := plain or check(candidate), Victim):
         return _without_surge(plain, _NO_NODE)
     return surged
 
 
 def _surge_may_pass(refusal: Refusal, context: EvictionContext) -> bool:
     """Under the webhook, a surge also lands more safely: it can be gated, or given back."""
-    return refusal.rail in _LIFTED or (refusal.rail == UNSAFE_LANDING and context.policy.steers_by_webhook)
+    return refusal.check in _LIFTED or (refusal.check == UNSAFE_LANDING and context.policy.steers_by_webhook)
 
 
 def _after_asking(surged: Victim, context: EvictionContext, evict: Callable[[], Victim | Refusal]) -> Victim | Refusal:
@@ -78,10 +85,10 @@ def _without_surge(plain: Victim | Refusal, obstacle: SurgeObstacle) -> Victim |
 
 def explain_no_surge(refusal: Refusal, obstacle: SurgeObstacle) -> Refusal:
     """If a surge would have avoided a refusal, append why the pod cannot surge, and the opt-in if that would help."""
-    if refusal.rail not in _LIFTED:
+    if refusal.check not in _LIFTED:
         return refusal
     message = prefixed(f"{refusal.message}; its replacement cannot start first", obstacle.message)
-    if refusal.rail == EVICTS_FIRST and obstacle.kind is not ObstacleKind.BUSY:
+    if refusal.check == EVICTS_FIRST and obstacle.kind is not ObstacleKind.BUSY:
         message += f'; to let it be evicted first, annotate it {MOVE_FOR_LOAD}: "true"'
     return replace(refusal, message=message, no_surge=obstacle)
 
@@ -93,7 +100,7 @@ def release_for_plan(
     resting: Mapping[WorkloadOnNode, float] | None = None,
     asking: bool = False,
 ) -> Victim | Refusal:
-    """Return whether the rails let a plan move a pod. The victim surges only if it must not be evicted outright."""
+    """Return whether the checks let a plan move a pod. The victim surges only if it must not be evicted outright."""
 
     def check(variant: Candidate) -> Victim | Refusal:
         refusal = first_plan_refusal(variant, context, resting=resting or {})
@@ -103,31 +110,31 @@ def release_for_plan(
 
 
 class Protection(NamedTuple):
-    """A rail's refusal to evict a pod outright, and for how long it holds. It is None if the pod may surge instead."""
+    """A check's refusal to evict a pod outright, and for how long it holds. It is None if the pod may surge instead."""
 
     refusal: Refusal
     hold: RefusalDuration | None
 
 
 def find_protections(
-    candidate: Candidate, context: EvictionContext, rails: Iterable[Rail], *, surge_first: bool
+    candidate: Candidate, context: EvictionContext, checks: Iterable[SafetyCheck], *, surge_first: bool
 ) -> Iterator[Protection]:
-    """Yield the protection of each of these rails, for callers that want more than the first refusal."""
-    for rail in rails:
-        if (refusal := rail.check(candidate, context)) is not None:
-            yield _protection(rail, refusal, candidate, context, surge_first=surge_first)
+    """Yield the protection of each of these safety checks, for callers that want more than the first refusal."""
+    for check in checks:
+        if (refusal := check.run(candidate, context)) is not None:
+            yield _protection(check, refusal, candidate, context, surge_first=surge_first)
 
 
 def _protection(
-    rail: Rail, refusal: Refusal, candidate: Candidate, context: EvictionContext, *, surge_first: bool
+    check: SafetyCheck, refusal: Refusal, candidate: Candidate, context: EvictionContext, *, surge_first: bool
 ) -> Protection:
-    def check(variant: Candidate) -> Victim | Refusal:
+    def judge(variant: Candidate) -> Victim | Refusal:
         if not variant.surge:
             return refusal
-        return rail.check(variant, context) or Victim(candidate=variant, destination=None)
+        return check.run(variant, context) or Victim(candidate=variant, destination=None)
 
-    answer = surge_or_evict(candidate, context, check, surge_first=surge_first)
+    answer = surge_or_evict(candidate, context, judge, surge_first=surge_first)
     if isinstance(answer, Victim):
         return Protection(refusal, None)
     busy = answer.no_surge is not None and answer.no_surge.kind is ObstacleKind.BUSY
-    return Protection(answer, RefusalDuration.BRIEF if busy else rail.duration_for(candidate, context))
+    return Protection(answer, RefusalDuration.BRIEF if busy else check.duration_for(candidate, context))

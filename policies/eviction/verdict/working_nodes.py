@@ -19,10 +19,10 @@ import numpy as np
 
 from policies.buoyancy.node_scores import Standings
 from policies.buoyancy.saturation import stalls
+from policies.eviction.checks.failed_starts import BROKEN_FOR, LandingTimes, is_overdue, never_ready
 from policies.eviction.context import EvictionContext
 from policies.eviction.cpu_outcome import corrected_moves, found_node_lacking, helped_nobody, left_pod_worse_off
 from policies.eviction.forecast import ClusterForecast, moves_in_flight
-from policies.eviction.rails.failed_starts import BROKEN_FOR, LandingTimes, is_overdue, never_ready
 from policies.eviction.slow_starts import is_on_its_way
 from policies.feasibility.occupancy import Mask
 from policies.values.cluster import WorkloadRef

@@ -5,9 +5,9 @@
 from dataclasses import dataclass, replace
 from typing import ClassVar
 
+from policies.eviction.checks.order import under_plan, under_relief
 from policies.eviction.context import EvictionContext
 from policies.eviction.overload_gain import OverloadGain
-from policies.eviction.rails.order import under_plan, under_relief
 from policies.eviction.verdict.intents import EXCHANGE, MAKE_ROOM, PLACE_PENDING, Intent
 from policies.model.policy import Policy
 from policies.values.evictions import Candidate, Refusal
@@ -16,7 +16,7 @@ from policies.values.pods import Pod
 
 
 class PlanPurpose:
-    """What a plan is for: when it is made, which rails apply to it, and how its gain is checked.
+    """What a plan is for: when it is made, which safety checks apply to it, and how its gain is checked.
 
     The planner and the executor ask a plan's purpose instead of looking at its trigger. The problem to solve for each
     purpose is built in `descheduler/plans/problem/by_purpose.py`.
@@ -68,7 +68,7 @@ class PlanPurpose:
         return f"leaves {step.source}, and fits on {step.target}"
 
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
-        """Return a step as the rails see it, and as its eviction record describes it."""
+        """Return a step as the safety checks see it, and as its eviction record describes it."""
         return Candidate(
             pod=pod,
             node=step.source or "",
@@ -133,7 +133,7 @@ class Exchange:
 
 @dataclass(frozen=True)
 class RelieveNodes(PlanPurpose):
-    """Makes room for pods that should leave a congested node but fit nowhere else.
+    """Makes room for pods that should leave an overloaded node but fit nowhere else.
 
     Every move counts against the own limits of `rule`, which proposed those pods. If that rule weighs a `gain`, the
     plan must pay by it too.

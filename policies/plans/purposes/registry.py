@@ -6,12 +6,14 @@ from policies.model.policy import Policy
 from policies.plans.purposes.base import PlacePendingPods, PlanPurpose, RelieveNodes
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import KeepRoomFree
-from policies.plans.purposes.unheld import PlaceUnheldPods
+from policies.plans.purposes.unreserved import PlaceUnreservedPods
 from policies.plans.purposes.violations import MendViolations
 from policies.values.plans import UNHELD
 
 PENDING_PODS: Final = PlacePendingPods()
-UNHELD_PODS: Final = PlaceUnheldPods()  # not among `PURPOSES`: it shares the name and the settings of `PENDING_PODS`
+UNRESERVED_PODS: Final = (
+    PlaceUnreservedPods()
+)  # not among `PURPOSES`: it shares the name and the settings of `PENDING_PODS`
 KEPT_ROOM: Final = KeepRoomFree()
 PURPOSES: Final[tuple[PlanPurpose, ...]] = (
     PENDING_PODS,
@@ -25,7 +27,7 @@ PURPOSES: Final[tuple[PlanPurpose, ...]] = (
 def purpose_of(trigger: str) -> PlanPurpose:
     """Return the purpose of the plans with this trigger. Plans for pending pods have several triggers."""
     if trigger == UNHELD:
-        return UNHELD_PODS
+        return UNRESERVED_PODS
     return next((purpose for purpose in PURPOSES if purpose.name == trigger), PENDING_PODS)
 
 

@@ -12,10 +12,10 @@ from collections.abc import Callable, Iterator
 
 import numpy as np
 
+from policies.eviction.checks.pod import is_evictable_kind
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.landing import predict_scores, replacement_to_place
 from policies.eviction.optional_history import ruled_out_by_history
-from policies.eviction.rails.pod import is_evictable_kind
 from policies.eviction.steering import CERTAIN_ENOUGH
 from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import UNSAFE_LANDING, ForecastGain, check_steering

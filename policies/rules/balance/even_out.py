@@ -11,16 +11,16 @@ from typing import Final
 
 import numpy as np
 
+from policies.eviction.checks.cluster import READABLE, RECORD_KEEPING
+from policies.eviction.checks.evicts_first import EVICTS_FIRST
+from policies.eviction.checks.history import IN_FLIGHT
+from policies.eviction.checks.order import NEEDS_SURGE, SAFETY_CHECKS, RefusalDuration
+from policies.eviction.checks.pod import SCOPE
+from policies.eviction.checks.surge import find_obstacle
+from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_history import ruled_out_by_history
-from policies.eviction.rails.cluster import LEDGER, READABLE
-from policies.eviction.rails.evicts_first import EVICTS_FIRST
-from policies.eviction.rails.history import IN_FLIGHT
-from policies.eviction.rails.order import NEEDS_SURGE, RAILS, RefusalDuration
-from policies.eviction.rails.pod import SCOPE
-from policies.eviction.rails.surge import find_obstacle
-from policies.eviction.rails.work import WORK_IN_PROGRESS
 from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import NO_USEFUL_MOVE
 from policies.eviction.verdict.nodes import nodes_of_other_platforms
@@ -47,7 +47,7 @@ _MOST_REFUSED: Final = 2  # of the fullest nodes; what holds all their pods is t
 # Workers are measured only once a rule has proposed a move. The verdict also makes each move a surge.
 _LEFT_TO_VERDICT: Final = frozenset({SCOPE, READABLE, WORK_IN_PROGRESS, EVICTS_FIRST})
 _PROTECTING: Final = tuple(
-    rail for rail in RAILS if rail.duration > RefusalDuration.BRIEF and rail.name not in _LEFT_TO_VERDICT
+    check for check in SAFETY_CHECKS if check.duration > RefusalDuration.BRIEF and check.name not in _LEFT_TO_VERDICT
 )
 
 
@@ -180,7 +180,7 @@ def _find_protection(candidate: Candidate, context: EvictionContext) -> Refusal 
     obstacle = find_obstacle(candidate, context)
     if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:
         return Refusal(NEEDS_SURGE, f"{_ONLY_SURGES}; its replacement cannot start first: {obstacle.message}")
-    return next(filter(None, (rail.check(candidate, context) for rail in _PROTECTING)), None)
+    return next(filter(None, (check.run(candidate, context) for check in _PROTECTING)), None)
 
 
 def _check_calm(skew: ReplicaSkew, context: EvictionContext) -> Refusal | None:
@@ -196,7 +196,7 @@ def _check_calm(skew: ReplicaSkew, context: EvictionContext) -> Refusal | None:
 def _check_start(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
     context = forecast.context
     if 2 * len(context.kept_records) >= context.policy.eviction.max_records:
-        return Refusal(LEDGER, "half of eviction.maxRecords is kept for more urgent moves", Scope.CLUSTER)
+        return Refusal(RECORD_KEEPING, "half of eviction.maxRecords is kept for more urgent moves", Scope.CLUSTER)
     if _has_open_wave(candidate, context):
         # Overlapping waves would never give the workload's urgent moves a turn.
         return Refusal(IN_FLIGHT, f"the last wave of {candidate.workload} has not ended", Scope.WORKLOAD)

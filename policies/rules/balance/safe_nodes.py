@@ -7,8 +7,8 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.forecast import ClusterForecast
+from policies.eviction.objective_effects import residents_of
 from policies.eviction.overload_gain import capacities
-from policies.eviction.slo_effects import residents_of
 from policies.feasibility.node_filters import RejectedNodes
 from policies.scope import workload_of
 from policies.values.evictions import Candidate

@@ -1,6 +1,6 @@
-"""The rule `expectedOverload`: move the pod off an oversubscribed node that lowers both nodes' expected overload most.
+"""The rule `expectedOverload`: move the pod off a saturated node that lowers both nodes' expected overload most.
 
-The rule finds the nodes and their pods as `buoyancy` does. Which pod goes, and where, depends on the rails and on the
+The rule finds the nodes and their pods as `buoyancy` does. Which pod goes, and where, depends on the checks and on the
 moves before it, so that is left to the candidates' `OverloadGain`.
 """
 
@@ -16,7 +16,7 @@ from policies.eviction.overload_gain import OverloadGain, capacities
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.rules.analysis import SignalAnalysis, present_saturation
 from policies.rules.base import Rule, RuleInput
-from policies.rules.load import corrections, overloaded_nodes
+from policies.rules.load import corrections, saturated_nodes
 from policies.values.evictions import Proposal, Refusal, Scope
 from policies.values.formatting import format_share
 
@@ -33,12 +33,12 @@ def build(settings: ExpectedOverloadRule) -> Rule:
 
 
 def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Proposal]:
-    """Yield a proposal for each node that is oversubscribed in an additive resource, the busiest node first."""
+    """Yield a proposal for each node that is saturated in an additive resource, the busiest node first."""
     yield from corrections.propose(given, given.rule)
     analysis = given.signals
     contention = given.signals.contention
     model = replace(risk_model(given.policy.buoyancy), price=settings.price)
-    proposals = overloaded_nodes.propose_for(analysis, lambda resource: resource.additive, cheapest_first=False)
+    proposals = saturated_nodes.propose_for(analysis, lambda resource: resource.additive, cheapest_first=False)
     by_resource: dict[str, OverloadGain | Refusal] = {}
     for proposal in sorted(proposals, key=lambda proposal: contention.headroom_of(proposal.node or "") or 0.0):
         if proposal.refusal is not None:

@@ -26,7 +26,7 @@ from policies.buoyancy.saturation import above, below
 from policies.model.rules.memory import MemoryRule
 from policies.rules.analysis import SignalAnalysis, short_of_memory
 from policies.rules.base import Rule, RuleInput
-from policies.rules.load import overloaded_nodes
+from policies.rules.load import saturated_nodes
 from policies.values.evictions import Proposal, Refusal, Scope
 from policies.values.formatting import format_duration, format_quantity, format_share
 from policies.values.pods import Pod
@@ -87,14 +87,12 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
         since = f"and rising by {format_share(rise)} a minute"
     else:
         since = f"and has been too full for {format_duration(after)}"
-    proposal = overloaded_nodes.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
+    proposal = saturated_nodes.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
     uids = {pod.uid for pod in leaking}
     candidates = (
         replace(candidate, memory_lasts=lasts) for candidate in proposal.candidates if candidate.pod.uid not in uids
     )
-    yield from overloaded_nodes.without_slow_followers(
-        analysis, replace(proposal, candidates=tuple(candidates)), MEMORY
-    )
+    yield from saturated_nodes.without_slow_followers(analysis, replace(proposal, candidates=tuple(candidates)), MEMORY)
 
 
 def _page_cache(analysis: SignalAnalysis, node: str, *, expected: float) -> Refusal | None:

@@ -47,7 +47,7 @@ def pods_to_check_for_pressure(analysis: SignalAnalysis) -> list[Pod]:
     if not measures_cores(analysis) or analysis.policy.signals.resources[CPU].pressure is None:
         return []
     contention = analysis.contention
-    nodes = (node for node in contention.oversubscribed if contention.contested_on(node) == CPU)
+    nodes = (node for node in contention.saturated if contention.contested_on(node) == CPU)
     crowded = (pod for node in nodes if node not in analysis.passed_over for pod in analysis.bound_pods.on(node))
     return [*crowded, *lasting_misses(analysis)]
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import partial
 from typing import NamedTuple
 
-from policies.eviction.rails.history import next_attempt
+from policies.eviction.checks.history import next_attempt
 from policies.eviction.verdict.intents import ForecastGain
 from policies.model.rules.stuck import FailedPods, PodConditionMatch, PodLifetime, TooManyRestarts
 from policies.rules.base import Rule, RuleInput

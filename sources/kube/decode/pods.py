@@ -71,7 +71,7 @@ STATUS_LISTS: Final[Mapping[Role, str]] = {
 
 
 def decode_pod(raw: _Raw) -> Pod:
-    """Decode a pod with every field that a rule or rail uses.
+    """Decode a pod with every field that a rule or safety check uses.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
@@ -102,7 +102,7 @@ def decode_pod(raw: _Raw) -> Pod:
 
 
 def _read_protections(pod: Any, metadata: _Raw, spec: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
-    """Add the fields by which rails keep a pod on its node: annotations, grace period, groups and volumes."""
+    """Add the fields by which safety checks keep a pod on its node: annotations, grace period, groups and volumes."""
     annotations = metadata.get("annotations") or _EMPTY
     pod.annotations = annotations_to_keep(annotations, labels=_EMPTY)  # a pod keeps all its labels anyway
     pod.static = _is_static(annotations, metadata)

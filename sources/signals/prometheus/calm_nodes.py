@@ -20,18 +20,18 @@ from typing import Final
 import numpy as np
 
 from policies.buoyancy.saturation import compute_saturation
-from policies.slo.latency_objectives import Goals
+from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.values.resources import CPU
 from policies.values.signals import Floats, Freshness
 from sources.prometheus.responses import QueryRefused, Series
 from sources.signals import queries
 from sources.signals.grids import SampleTable
+from sources.signals.objectives.latency_pacing import PacedObjectiveReader
+from sources.signals.objectives.latency_readings import Reading
 from sources.signals.prometheus.reader import NODE_FIELDS, PrometheusReader, QueryRound
 from sources.signals.promql.screening_queries import Screen, lighter_form, screens_of
 from sources.signals.queries import RunQuery, age_as_timestamp, suppress_refusal
 from sources.signals.reader import NO_SERIES
-from sources.signals.slo.latency_pacing import PacedGoalReader
-from sources.signals.slo.latency_readings import Reading
 
 _NEAR: Final = 0.2  # of a score, below the lowest threshold
 _MOST_WATCHED: Final = 1 / 3  # of the nodes; naming more costs as much as asking for all
@@ -89,8 +89,8 @@ class ScreeningReader(PrometheusReader):
         return _Kept()
 
     @cached_property
-    def _paced_goals(self) -> PacedGoalReader:
-        return PacedGoalReader(self.goal_reader, self._policy.signals)
+    def _paced_objectives(self) -> PacedObjectiveReader:
+        return PacedObjectiveReader(self.objective_reader, self._policy.signals)
 
     def _read_latest(self, texts: dict[str, str], at: float) -> QueryRound:
         if not self._policy.signals.calm_step:
@@ -119,7 +119,7 @@ class ScreeningReader(PrometheusReader):
         if not (self._policy.signals.calm_step and scope and of_nodes and len(times) > 1):
             return super()._read_span(texts, at, span)
         also = {name: {*scope.moving} for name in self._policy.signals.resources}
-        also.get(CPU, set()).update(self._paced_goals.nodes_with_misses)
+        also.get(CPU, set()).update(self._paced_objectives.nodes_with_misses)
         newest = self._read_newest(of_nodes, times.item(-1), also=also)
         if not newest.tables:  # do not wait for the source a second time
             return replace(newest, texts=texts, errors=dict.fromkeys(texts, min(newest.errors.values())), times=times)
@@ -129,10 +129,10 @@ class ScreeningReader(PrometheusReader):
             found.add(self._read_history(of_slos, at, span))
         return found
 
-    def _measure_goals(self, goals: Goals, times: Floats) -> Mapping[str, Reading]:
+    def _measure_objectives(self, workload_objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
         if not (self._policy.signals.calm_step and self._inventory().history):
-            return super()._measure_goals(goals, times)
-        return self._paced_goals.read(goals, times)
+            return super()._measure_objectives(workload_objectives, times)
+        return self._paced_objectives.read(workload_objectives, times)
 
     def _read_newest(
         self, texts: dict[str, str], at: float, *, also: Mapping[str, Collection[str]] | None = None

@@ -20,6 +20,7 @@ from policies.values.signals import Floats, Traces, Undecided
 from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable, label_name
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
+from sources.signals.objectives.latency_queries import any_of, title_of
 from sources.signals.prometheus.calm_nodes import ScreeningReader
 from sources.signals.prometheus.node_selectors import node_pattern
 from sources.signals.prometheus.reader import NODE_FIELDS, QueryRound
@@ -38,7 +39,6 @@ from sources.signals.queries import (
     without_any_value,
 )
 from sources.signals.reader import HistoryScope, Inventory
-from sources.signals.slo.latency_queries import any_of, title_of
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short
 _FEWEST_NODES: Final = 50  # in a smaller cluster, further requests cost more than the samples that they save
@@ -129,7 +129,7 @@ class NarrowingReader(ScreeningReader):
         if (
             scope is not None
             and self._large
-            and len(times) > scope.slo_evaluations
+            and len(times) > scope.objective_evaluations
             and not any(map(_FROM_START.search, query_texts.values()))
         ):
             for _ in range(2 if self._many else 1):  # the samples of a slow recording rule often arrive between reads
@@ -144,7 +144,7 @@ class NarrowingReader(ScreeningReader):
         """
         texts = {name: age_as_timestamp(name, query) for name, query in query_texts.items()}
         of_slos = {text for name, text in texts.items() if name.startswith("slo/")}
-        last = times[-scope.slo_evaluations :]
+        last = times[-scope.objective_evaluations :]
         recent = self._round(query_texts, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
 
         undecided = self._undecided(scope, recent)
@@ -360,8 +360,8 @@ def _extended(recent: SampleTable, older: SampleTable | None, objects: Collectio
 class NarrowedQueryRunner(ThreadedQueryRunner):
     """A query runner that restricts each query to a few objects.
 
-    Node queries cover the nodes in `inventory`. Pod usage queries cover the pods in `residents`, and SLO queries cover
-    the pods in `replicas`.
+    Node queries cover the nodes in `inventory`. Pod usage queries cover the pods in `residents`, and objective queries
+    cover the pods in `replicas`.
     """
 
     def __init__(

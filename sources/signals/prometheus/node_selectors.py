@@ -8,8 +8,8 @@ from policies.model.policy import Policy
 from policies.scope import unmeasurable_kind
 from policies.values.cluster import Node
 from sources.prometheus.responses import label_name
+from sources.signals.objectives.latency_queries import any_of
 from sources.signals.queries import with_matcher
-from sources.signals.slo.latency_queries import any_of
 
 _SAMPLED: Final = 3  # one with the series is enough
 

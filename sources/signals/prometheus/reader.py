@@ -12,7 +12,7 @@ import numpy as np
 
 from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_rate_windows
-from policies.slo.latency_objectives import Goals
+from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.values.messages import RemarkCause, prefixed, with_cause
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, Undecided, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
@@ -29,6 +29,9 @@ from sources.signals.grids import (
     tabulate,
 )
 from sources.signals.history import HistoryCache
+from sources.signals.objectives.latency import LatencyReader
+from sources.signals.objectives.latency_queries import throttled_share
+from sources.signals.objectives.latency_readings import ObjectiveReader, Reading, in_force, unreadable, with_readings
 from sources.signals.prometheus.allocatable import share_of_allocatable
 from sources.signals.prometheus.node_selectors import on_sampled_nodes
 from sources.signals.prometheus.resolvers import NameResolvers
@@ -45,9 +48,6 @@ from sources.signals.queries import (
     selectors,
 )
 from sources.signals.reader import NO_SERIES, HistoryScope, Inventory, InventoryProvider, QueryErrorLog
-from sources.signals.slo.latency import LatencyReader
-from sources.signals.slo.latency_queries import throttled_share
-from sources.signals.slo.latency_readings import GoalReader, Reading, in_force, unreadable, with_readings
 from sources.signals.stores import SignalStore, origin_key
 
 NODE_FIELDS: Final = ("node", "available", "cache", "pressure", "age")
@@ -201,7 +201,7 @@ class PrometheusReader:
         return replace(latest, resources=resources, failures=failures)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
-        """Return node and SLO signals over a span that ends within the last step.
+        """Return node and objective signals over a span that ends within the last step.
 
         The results are discarded if Prometheus' clock is ahead: samples would look more recent than they are, and seem
         to postdate evictions that they do not reflect. A clock that is behind needs no check, as its samples look
@@ -211,13 +211,13 @@ class PrometheusReader:
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, NODE_FIELDS) | queries.slo_queries(self._policy)
         found = self._reported(self._read_span(texts, at, span))
-        goals = in_force(self._inventory().goals)
-        readings = self._read_goals(goals, found) if goals else {}
+        workload_objectives = in_force(self._inventory().workload_objectives)
+        readings = self._read_objectives(workload_objectives, found) if workload_objectives else {}
         if (skew := self._clock_skew(at=at, began=began)) is not None:
             found = self._discard_results(found, skew)
-            readings = dict.fromkeys(goals, Reading(lack=skew))
+            readings = dict.fromkeys(workload_objectives, Reading(lack=skew))
         history = self._history(found, workloads=False)
-        return with_readings(history, goals, readings) if goals else history
+        return with_readings(history, workload_objectives, readings) if workload_objectives else history
 
     def _clock_skew(self, *, at: float, began: float) -> str | None:
         """Return how far Prometheus' clock is ahead, if it is too far.
@@ -231,16 +231,16 @@ class PrometheusReader:
             return suspicion
         return clock_skew(dated, at=server_time, began=self._clock.monotonic())
 
-    def _read_goals(self, goals: Goals, load: QueryRound) -> Mapping[str, Reading]:
+    def _read_objectives(self, workload_objectives: WorkloadObjectives, load: QueryRound) -> Mapping[str, Reading]:
         if self._policy.signals.resources and load.errors and not load.tables:  # do not wait for it a second time
-            return dict.fromkeys(goals, Reading(lack=unreadable(next(iter(load.errors.values())))))
-        return self._measure_goals(goals, load.times)
+            return dict.fromkeys(workload_objectives, Reading(lack=unreadable(next(iter(load.errors.values())))))
+        return self._measure_objectives(workload_objectives, load.times)
 
-    def _measure_goals(self, goals: Goals, times: Floats) -> Mapping[str, Reading]:
-        return self.goal_reader.read(goals, times, whole=self._inventory().history is None)
+    def _measure_objectives(self, workload_objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
+        return self.objective_reader.read(workload_objectives, times, whole=self._inventory().history is None)
 
     @cached_property
-    def goal_reader(self) -> GoalReader:
+    def objective_reader(self) -> ObjectiveReader:
         """What measures objectives in one line."""
         return LatencyReader(self._given, self._source, self._asker)
 
@@ -617,9 +617,9 @@ def _is_of_nodes(name: str) -> bool:
 def _expected(name: str, inventory: Inventory) -> bool:
     """Return whether a query should return series.
 
-    An SLO query may return none if the service is idle, and so may a query for pods that have left their nodes, or for
-    moments before Prometheus started. Page cache is optional. If the inventory does not list pods, they are assumed to
-    exist whenever nodes do.
+    An objective query may return none if the service is idle, and so may a query for pods that have left their nodes,
+    or for moments before Prometheus started. Page cache is optional. If the inventory does not list pods, they are
+    assumed to exist whenever nodes do.
     """
     if name.startswith("slo/") or name.endswith(_TRACES) or queries.is_history(name) or queries.is_optional(name):
         return False

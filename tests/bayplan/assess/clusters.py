@@ -21,7 +21,7 @@ CRASHING = {
     "conditions": [{"type": "Ready", "status": "False"}],
     "containerStatuses": [{"name": "main", "restartCount": 9, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}],
 }
-TROUBLED = [
+RECOVERING = [
     *NODES[:2],
     raw_node("n3", patch={"spec": {"taints": [{"key": "gpu", "value": MARKUP, "effect": "NoSchedule"}]}}),
     *raw_server("web", nodes=("n1", "n2", "n3"), cpu=2000),

@@ -24,7 +24,7 @@ from tests.bayplan.assess.clusters import (
     HEALTHY,
     MARKUP,
     NODES,
-    TROUBLED,
+    RECOVERING,
     Recorded,
     RolledOut,
     assessed,
@@ -42,7 +42,7 @@ __all__ = ["assess"]  # a fixture
 
 
 def test_each_planted_trouble_is_named(assess):
-    found = assess(TROUBLED, "-ojson")
+    found = assess(RECOVERING, "-ojson")
 
     assert [[one["pod"] for one in found[kind]] for kind in ("misplaced", "stuck", "waiting")] == [
         ["default/web-2"],
@@ -82,7 +82,7 @@ def test_only_the_busy_replica_of_a_worker_stays(assess):
 
 
 def test_from_pods_alone_it_says_who_may_move_and_what_it_lacks(assess):
-    text = assess([one for one in TROUBLED if one["kind"] == "Pod"])
+    text = assess([one for one in RECOVERING if one["kind"] == "Pod"])
 
     assert "Whether nodes are overloaded is not known" in text
     assert "kept by local volumes, such as default/db-0\n" in text
@@ -103,7 +103,7 @@ def test_from_pods_alone_a_single_replica_may_move_if_it_has_a_probe(assess):
 def test_many_findings_still_fit_on_one_screen_with_every_headline(assess):
     crashing = raw_workload("many", nodes=["n2"] * 40, cpu=1, patch={"status": CRASHING})
 
-    text = assess([*TROUBLED, *crashing])
+    text = assess([*RECOVERING, *crashing])
 
     assert text.count("\n") <= 40
     assert all(one in text for one in ("41 pods are stuck", "default/big-0: Pending", "Lists are cut short", "helm"))
@@ -145,7 +145,7 @@ def test_a_saved_snapshot_is_assessed_with_its_use(tmp_path):
 
 @pytest.mark.parametrize("options", [[], ["--layout=descheduler"], ["--layout=base", "--policy=paper"]])
 def test_the_advised_policy_has_the_shipped_preset_and_needs_only_the_list(assess, options):
-    text = assess(TROUBLED, "-ojson", *options)["policy"]
+    text = assess(RECOVERING, "-ojson", *options)["policy"]
 
     advised = load(text, file="p")
     listed = load(text + "enforce: [shop]\n", file="p")
@@ -164,7 +164,7 @@ def test_the_next_command_writes_the_preset_that_was_assessed(assess):
 
 
 def test_markup_stays_text_on_the_screen_and_in_the_report(assess):
-    text = assess([*TROUBLED, raw_node(MARKUP)], "--html", "report.html")
+    text = assess([*RECOVERING, raw_node(MARKUP)], "--html", "report.html")
 
     tags, parser = set(), HTMLParser()
     parser.handle_starttag = lambda tag, _: tags.add(tag)

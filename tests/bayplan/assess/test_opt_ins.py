@@ -10,8 +10,8 @@ import pytest
 from bayplan.explain.opt_ins import describe_opt_ins
 from bayplan.status import layout, printing
 from policies.consolidation.remedies import Remedies
+from policies.eviction.checks.order import under_plan
 from policies.eviction.context import preview_context
-from policies.eviction.rails.order import under_plan
 from policies.explain.evaluation import EvictionCase, judge_eviction
 from policies.explain.what_if import nearest_changes
 from policies.model.loading import load, load_preset
@@ -87,7 +87,7 @@ def test_the_first_refusal_names_them_and_the_others_add_none(app, needed):
 def test_status_has_room_for_them(app, needed):
     refusal = judge_eviction(EvictionCase(context=context_of(app)), UID).refusals[0]
     example = {"pod": "default/app-0", "message": refusal.message.replace("app", "a-name-of-usual-length-5f7c9d8b6c")}
-    blocked = printing._refusals([{"rail": refusal.rail, "lastCycle": 2, "example": example}], wide=False)
+    blocked = printing._refusals([{"rail": refusal.check, "lastCycle": 2, "example": example}], wide=False)
 
     assert named_in(*layout.on_one_screen([], [*blocked])) == needed
 

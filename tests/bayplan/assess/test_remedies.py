@@ -212,12 +212,12 @@ def test_explain_agrees_with_assess_under_the_policy_that_it_names(seed, tmp_pat
     site.apps.append(App("idle", NODES, image="celery", uses=1))
     Path("saved.json").write_text(listed(site.objects()))
     found = json.loads(run("assess", "saved.json", "-ojson"))
-    rails = {pod: hold["rail"] for hold in found["mobility"]["holds"] for pod in hold["names"]}
+    checks = {pod: hold["rail"] for hold in found["mobility"]["holds"] for pod in hold["names"]}
 
     explain = ("explain", "pod", "--snapshot", "saved.json")
     for pod in (f"default/{app.name}-0" for app in site.apps):
         refusals = json.loads(run(*explain, pod, "-ojson"))["eviction"]["rails"]
-        assert next((refusal["rail"] for refusal in refusals), None) == rails.get(pod), refusals
+        assert next((refusal["rail"] for refusal in refusals), None) == checks.get(pod), refusals
 
 
 @pytest.mark.slow

@@ -35,23 +35,23 @@ def explain(pod):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("given", "rail", "annotation"),
+    ("given", "check", "annotation"),
     [
         ({"spec": {"containers": [MAIN | REDIS]}}, "data-store", MOVE_FOR_LOAD),
         ({"spec": {"containers": [MAIN | WRITES], "volumes": [CLAIM]}}, "ready-floor", SURGE),
         ({"kind": "StatefulSet"}, "stateful-set", MOVE_FOR_LOAD),
     ],
 )
-def test_every_command_holds_it_until_it_opts_in(given, rail, annotation):
+def test_every_command_holds_it_until_it_opts_in(given, check, annotation):
     pod = save(**given)
     (hold,) = mobility()["holds"]
-    assert (hold["rail"], annotation in hold["remedy"]) == (rail, True)
-    assert f"blocked by the safety check {rail}" in run("assess", "saved.json")
+    assert (hold["rail"], annotation in hold["remedy"]) == (check, True)
+    assert f"blocked by the safety check {check}" in run("assess", "saved.json")
     assert f'not annotated {annotation}: "true"' in explain(pod)
 
     pod = save(**given, opt_in=annotation)
     assert mobility()["holds"] == []
-    assert rail not in run("assess", "saved.json")
+    assert check not in run("assess", "saved.json")
     assert "not annotated" not in explain(pod)
 
 

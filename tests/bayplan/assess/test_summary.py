@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.bayplan.assess.clusters import HEALTHY, NODES, TROUBLED, pod_metrics
+from tests.bayplan.assess.clusters import HEALTHY, NODES, RECOVERING, pod_metrics
 from tests.bayplan.assess.objects import TAINTED, only_pod
 from tests.bayplan.assess.screen import assess
 from tests.raw import owner_reference, raw_node, raw_object, raw_pdb, raw_pod, raw_server, raw_workload
@@ -43,14 +43,14 @@ def test_static_pods_are_not_misplaced_and_share_a_row(assess):
 
 @pytest.mark.parametrize("metrics", [[], pod_metrics(web_0=3.9)], ids=["requests", "the use of some pods"])
 def test_with_some_pods_missing_no_node_is_judged(assess, metrics):
-    found = assess([*TROUBLED, *UNSEEN, *metrics], "-ojson", "--html=report.html")
+    found = assess([*RECOVERING, *UNSEEN, *metrics], "-ojson", "--html=report.html")
 
     assert [found[one] for one in ("consolidation", "estimate", "overloaded", "waiting")] == [None, None, [], []]
     assert [one["kind"] for one in found["misplaced"]] == ["taint"]
     assert found["summary"]["overload"].startswith("Overload is not known")
     assert found["summary"]["cost"] == "Savings are not known, because the input lacks some of the pods."
     assert 'id="nodes"' not in Path("report.html").read_text()
-    assert all(found["partial"] in assess([*TROUBLED, *UNSEEN, *metrics], one) for one in ("-otable", "-ocsv"))
+    assert all(found["partial"] in assess([*RECOVERING, *UNSEEN, *metrics], one) for one in ("-otable", "-ocsv"))
 
 
 def test_with_some_pods_missing_a_measured_node_is_overloaded_but_nobody_is_blamed(assess):

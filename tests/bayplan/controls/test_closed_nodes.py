@@ -27,7 +27,7 @@ from tests.bayplan.status.installation import REPORT, status
 from tests.builders import NOW
 from tests.manifests import LOOP, component
 from tests.raw import raw_object
-from tests.scenarios.consolidation.handover import POLICY, SpareNode, rights_with
+from tests.scenarios.consolidation.closing import POLICY, SpareNode, rights_with
 
 RESTING = {"metadata": {"annotations": {OPENED_AT: format_time(NOW), OPENED_BECAUSE: "not-removed"}}}
 

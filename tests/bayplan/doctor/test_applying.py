@@ -60,7 +60,7 @@ def test_an_installation_from_an_overlay_is_told_to_render_the_chart(enforce):
     condition["expression"] = (
         "request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-descheduler.*$')"
     )
-    fake.fence(enforced="r'''[shop]'''.findAll('[a-z]+')")
+    fake.admission_policy(enforced="r'''[shop]'''.findAll('[a-z]+')")
 
     report = fake.report("installation", "eviction")
     (step,) = next_steps(InstallationReader(fake, NAMESPACE, get_page=None))

@@ -65,7 +65,7 @@ class Operator(FakeInstallation):
         data["policy.yaml"] = yaml.safe_dump(merged(yaml.safe_load(data["policy.yaml"]), change))
         loaded = load(data["policy.yaml"], file="")
         self.readyz["policyHash"] = self.run["policyHash"] = loaded.hash
-        self.fence_as(loaded.policy)
+        self.restrict_as(loaded.policy)
 
     def patch_pods(self, change, first="default/"):
         """Change the pods in the namespace of a pod, and their templates."""

@@ -10,7 +10,7 @@ class _Installation(FakeInstallation):
         return super().request(method, path.replace("policies", "policys"), **options)
 
 
-def test_the_right_and_its_fence_are_asked_for():
+def test_the_right_and_its_admission_policy_are_asked_for():
     site, objects = _Installation(plan={"keeper": True}), component("plan-keeper")
     assert "may not create or delete Jobs" in site.report("eviction")
 

@@ -4,7 +4,7 @@ import pytest
 
 from bayplan.doctor.rights import descheduler_rights
 from policies.model.loading import load
-from sources.kube.surge.fence import REACH
+from sources.kube.surge.admission_policy import REACH
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.manifests import component
 from tests.raw import raw_namespace, raw_workload
@@ -28,7 +28,7 @@ def test_disagreement(enforce, variables, expected):
     fake = FakeInstallation(enforce=enforce)
     assert REACH not in fake.report("eviction")
 
-    fake.fence(**variables)
+    fake.admission_policy(**variables)
 
     assert expected in fake.report("eviction")
 
@@ -52,18 +52,18 @@ def test_binding_that_does_not_deny(binding, expected):
 
 
 @pytest.mark.parametrize(
-    ("listed", "unfenced"), [(["*"], "kube-system, monitoring"), (["*", "kube-system"], "monitoring")]
+    ("listed", "unrestricted"), [(["*"], "kube-system, monitoring"), (["*", "kube-system"], "monitoring")]
 )
-def test_protected_namespace_that_the_fence_opens_for_drains(listed, unfenced):
+def test_protected_namespace_that_the_admission_policy_opens_for_drains(listed, unrestricted):
     fake = FakeInstallation(enforce=[], drains={"enabled": True, "enforce": listed})
     assert "the policy protects" not in fake.report("eviction")
 
-    fake.fence(protected="[]")
+    fake.admission_policy(protected="[]")
 
-    assert f"the policy protects {unfenced}, but" in fake.report("eviction")
+    assert f"the policy protects {unrestricted}, but" in fake.report("eviction")
 
 
-def test_user_who_may_not_read_fences_gets_a_note():
+def test_user_who_may_not_read_admission_policies_gets_a_note():
     fake = FakeInstallation(plan={"nominate": True})
     fake.objects += component("plan-nominate")
     fake.forbidden.add("validatingadmissionpolicies")
@@ -73,7 +73,7 @@ def test_user_who_may_not_read_fences_gets_a_note():
 
 
 @pytest.mark.parametrize(
-    ("enforce", "fence", "expected"),
+    ("enforce", "admission_policy", "expected"),
     [
         (["shop"], {}, "No problems found."),
         (["shop", "blog"], {}, "error [eviction] the policy moves pods in blog, but the admission policy"),
@@ -83,11 +83,11 @@ def test_user_who_may_not_read_fences_gets_a_note():
         (["shpo"], {"enforced": '["shpo"]'}, "warning [eviction] enforce: the namespace shpo does not exist"),
     ],
 )
-def test_lists_are_compared(enforce, fence, expected):
+def test_lists_are_compared(enforce, admission_policy, expected):
     fake = FakeInstallation(enforce=enforce, drains={"enabled": True, "enforce": ["kube-system"]})
     fake.objects += map(raw_namespace, ("shop", "blog", "default", "kube-system"))
     fake.objects += raw_workload(namespace="shop", nodes=["n1"] * 3)
-    fake.fence(**{"enforced": '["shop"]'} | fence)
+    fake.admission_policy(**{"enforced": '["shop"]'} | admission_policy)
 
     assert expected in fake.report("eviction")
 

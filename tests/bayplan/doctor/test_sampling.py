@@ -6,7 +6,7 @@ import pytest
 
 from bayplan.assess.own_scheduler import CONFIGURATION
 from bayplan.doctor.installation import InstallationReader
-from bayplan.doctor.sampling import check_fence, check_sampling
+from bayplan.doctor.sampling import check_admission_policy, check_sampling
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.manifests import NAMESPACE, component
 from tests.raw import raw_node, raw_object
@@ -30,7 +30,7 @@ def findings(tmp_path):
         file = tmp_path / "scheduler.yaml"
         file.write_text(CONFIGURATION + more_lines)
         reader = InstallationReader(fake, NAMESPACE, get_page=None, scheduler_config=file)
-        return [*check_sampling(reader), *check_fence(reader)]
+        return [*check_sampling(reader), *check_admission_policy(reader)]
 
     return run
 
@@ -61,7 +61,7 @@ def test_right_does_not_help_with_a_sample_of_another_size(findings):
     assert "set `percentageOfNodesToScore: 100`" in finding.fix
 
 
-def test_right_without_its_fence_is_reported(findings):
+def test_right_without_its_admission_policy_is_reported(findings):
     fake = installation(has_right=True)
     fake.named("ValidatingAdmissionPolicyBinding", "bayplan-extender-nominate")["spec"]["validationActions"] = ["Warn"]
 

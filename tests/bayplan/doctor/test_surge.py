@@ -6,7 +6,7 @@ from policies.values.surges import DETACHED, MOVE_DEADLINE
 from sources.kube.api import ApiResponse, NotFound
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import rfc3339
-from sources.kube.surge.fence import CILIUM_PATH
+from sources.kube.surge.admission_policy import CILIUM_PATH
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
 from tests.manifests import NAMESPACE, component
@@ -52,7 +52,7 @@ class Surging(FakeInstallation):
         ({"without": ["ValidatingAdmissionPolicyBinding"], "enabled": False}, "is missing or does not deny"),
     ],
 )
-def test_rights_and_fence(installation, expected):
+def test_rights_and_admission_policy(installation, expected):
     assert expected in Surging(**installation).report("eviction")
 
 

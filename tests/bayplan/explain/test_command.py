@@ -111,7 +111,7 @@ def test_a_snapshot_is_judged_by_the_default_preset(saved):
     assert (found["judgedBy"]["origin"], found["judgedBy"]["name"]) == ("preset", "recommended-v2")
 
 
-def test_steering_is_read_from_the_saved_ledger(saved):
+def test_steering_is_read_from_the_saved_records(saved):
     record = make_record(
         node="n3", state=RecordState.ACCEPTED, controller=WorkloadRef("ReplicaSet", "default", "web-rs")
     )
@@ -195,7 +195,7 @@ def api(monkeypatch):
 
 
 @pytest.mark.parametrize("arguments", ["pod default/web-0", "node n1", "workload default/web"])
-def test_rails_are_asked_without_extender_prometheus_or_a_list_of_all_pods(api, arguments):
+def test_checks_are_asked_without_extender_prometheus_or_a_list_of_all_pods(api, arguments):
     text = explain(*arguments.split())
     for words in (
         "1 Ready replica of",
@@ -316,8 +316,8 @@ def test_a_plan_is_shown_with_its_own_evictions(api):
 def test_a_refusal_that_needs_the_whole_cluster_is_taken_from_the_last_cycle(api):
     api.server.put(*raw_workload("free", nodes=("n1", "n2", "n2")))
     lines = [
-        {"decision": "refused", "node": node, "rail": rail, "message": ""}
-        for node, rail in (("n2", "other"), ("n1", "coverage"))
+        {"decision": "refused", "node": node, "rail": check, "message": ""}
+        for node, check in (("n2", "other"), ("n1", "coverage"))
     ]
     run = {"at": "2026-01-01T00:00:00Z", "summary": "", "decisions": lines}
     api.answers["deschedulerreports"] = {"status": {"lastRun": run}}
@@ -334,7 +334,7 @@ def test_a_pod_that_the_active_plan_moves_is_not_said_to_stay(api, monkeypatch):
     assert explain("pod", "default/web-0").startswith("pod default/web-0 on n1: plan p moves it to n3")
 
 
-def test_a_pause_is_a_rail_with_who_and_why(api):
+def test_a_pause_is_a_check_with_who_and_why(api):
     api.server.put(encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
     api.answers["deschedulerreports"] = {"status": {"state": "acting", "cause": "all is well", "updatedAt": "T"}}
     text = explain("pod", "default/web-0")

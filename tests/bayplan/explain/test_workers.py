@@ -29,20 +29,20 @@ def api(monkeypatch):
     return made
 
 
-def rails(pod):
+def checks(pod):
     found = json.loads(explain("pod", f"default/{pod}", "-ojson"))["eviction"]["rails"]
     return {refusal["rail"]: refusal["message"] for refusal in found}
 
 
 @pytest.mark.slow
 def test_a_worker_stays_until_its_namespace_opts_in(api):
-    assert "work-in-progress" not in rails("web-0")
-    assert "no Service selects it" in rails("pdf-0")["work-in-progress"]
+    assert "work-in-progress" not in checks("web-0")
+    assert "no Service selects it" in checks("pdf-0")["work-in-progress"]
 
     api.server.put(OPTED_IN)
 
-    assert "work-in-progress" not in rails("pdf-0")
-    assert rails("invoicer-0")["work-in-progress"].endswith(f'{MOVE_FOR_LOAD}: "true" and {SURGE}: "true"')
+    assert "work-in-progress" not in checks("pdf-0")
+    assert checks("invoicer-0")["work-in-progress"].endswith(f'{MOVE_FOR_LOAD}: "true" and {SURGE}: "true"')
 
 
 def test_without_the_right_to_list_services_nothing_is_said_to_lack_one(api):

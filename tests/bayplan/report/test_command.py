@@ -9,14 +9,14 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
-from policies.rules.slo.backoff import service_keys
+from policies.rules.objectives.backoff import service_keys
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
 from policies.values.tolerances import Service, Tolerances
 from policies.values.totals import DAY, Figure
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import encode_record
 from sources.kube.decode.fields import rfc3339
-from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
+from sources.kube.report.objective_limits import TOLERANCES, encode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS
 from tests.bayplan.explain.commands import Api
 from tests.builders import NOW

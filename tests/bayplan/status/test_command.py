@@ -214,23 +214,23 @@ def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
 
 
 @pytest.mark.parametrize(("enforce", "state"), [("[shop]", "no-right-to-evict"), ("[]", "acting")])
-def test_fence_that_is_set_to_observe_is_shown(api, enforce, state):
+def test_admission_policy_that_is_set_to_observe_is_shown(api, enforce, state):
     text = f"preset: recommended-v2\nsignals: {{source: kubelet}}\nenforce: {enforce}"
-    fence, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
-    fence["spec"]["variables"][0]["expression"] = "true"
+    admission_policy, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
+    admission_policy["spec"]["variables"][0]["expression"] = "true"
     api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": {"status": {"allowed": True}}}
-    del fence["spec"]["matchConditions"]  # this CronJob runs under another account
-    api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
+    del admission_policy["spec"]["matchConditions"]  # this CronJob runs under another account
+    api.answers |= {"admissionpolicies": admission_policy, "admissionpolicybindings": binding}
 
     assert "restricted these rights can only undo Bayplan's own changes" in wide_status().splitlines()
     assert status("-ojson")["state"] == state
 
 
-def test_rights_and_fence_are_shown_by_the_list(api):
+def test_rights_and_admission_policy_are_shown_by_the_list(api):
     text = "preset: recommended-v2\nsignals: {source: kubelet}\nenforce: [shop, blog]"
-    fence, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
-    del fence["spec"]["matchConditions"]
-    (enforced,) = (one for one in fence["spec"]["variables"] if one["name"] == "enforced")
+    admission_policy, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
+    del admission_policy["spec"]["matchConditions"]
+    (enforced,) = (one for one in admission_policy["spec"]["variables"] if one["name"] == "enforced")
     enforced["expression"] = '["shop"]'
 
     def review(body):
@@ -238,7 +238,7 @@ def test_rights_and_fence_are_shown_by_the_list(api):
         return {"status": {"allowed": (asked["subresource"], asked["namespace"]) == ("eviction", "shop")}}
 
     api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review}
-    api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
+    api.answers |= {"admissionpolicies": admission_policy, "admissionpolicybindings": binding}
 
     assert (
         "permissions granted evict pods in shop\nrestricted to moves in shop; elsewhere to undoing\n"
@@ -399,10 +399,14 @@ def test_a_new_installation_has_time_for_its_first_cycle(api, age, starts):
 
 
 @pytest.mark.parametrize("reviews", [{"status": {"allowed": True}}, denied("create", "subjectaccessreviews")])
-@pytest.mark.parametrize(("fence", "said"), [(NotFound(404), "not to undoing"), (denied("get", "it"), "not checked")])
-def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_fence(api, reviews, fence, said):
+@pytest.mark.parametrize(
+    ("admission_policy", "said"), [(NotFound(404), "not to undoing"), (denied("get", "it"), "not checked")]
+)
+def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_admission_policy(
+    api, reviews, admission_policy, said
+):
     api.answers["configmaps"] = {"data": {"policy.yaml": "preset: recommended-v2\nsignals: {source: kubelet}"}}
-    api.answers |= {"accessreviews": reviews, "admissionpolicies": fence}
+    api.answers |= {"accessreviews": reviews, "admissionpolicies": admission_policy}
 
     assert f"\nrestricted {said}" in wide_status()
 

@@ -6,7 +6,7 @@ import pytest
 
 from bayplan.explain.inputs import LiveInputs
 from descheduler.cycle.signals import CycleSignals
-from descheduler.ledger.store import Ledger
+from descheduler.records.store import RecordList
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import MOST_NODES
 from policies.model.loading import load
@@ -29,14 +29,14 @@ def last_run(**nodes):
     asked = []
     with closing(kubelets.reader(lambda: asked[-1])) as reader:
         signals = CycleSignals(lambda _, some: asked.append(some) or reader, rules=(), timed=lambda _: nullcontext())
-        state = signals.evaluate(cluster, Ledger(records=(), now=NOW), load(SHORT_POLICY, file="policy.yaml"))
+        state = signals.evaluate(cluster, RecordList(records=(), now=NOW), load(SHORT_POLICY, file="policy.yaml"))
     assert kubelets.asked == dict.fromkeys(nodes, 1)
     return reporter.last_run(result(top_users=state.top_users))
 
 
 @pytest.fixture
 def api(monkeypatch):
-    """Serve a cluster without metrics-server. Its node n1 is hot, but not oversubscribed."""
+    """Serve a cluster without metrics-server. Its node n1 is hot, but not saturated."""
     made, run = Api(), last_run(n1={"web-0": 0.5, "web-1": 2.5, "gone": 0.8})
     made.server.put(raw_node("n1"), *raw_workload("web", nodes=("n1", "n1")))
     made.answers |= {

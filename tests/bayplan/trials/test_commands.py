@@ -62,7 +62,7 @@ def test_ctrl_c_ends_the_set_up_of_a_trial(monkeypatch):
 
 
 @pytest.mark.slow
-def test_a_comparison_names_the_setting_the_pod_and_the_rail():
+def test_a_comparison_names_the_setting_the_pod_and_the_check():
     text = " ".join(compare("--html page.html", eviction={"minReadyReplicas": 3}).split())
 
     assert "evictions 1 0" in text

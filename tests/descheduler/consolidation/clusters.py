@@ -84,4 +84,4 @@ def nodes_after(answer, cluster, workload):
 
 
 def pins_of(answer, node):
-    return [(pin.pod.removeprefix("default/"), pin.rail, pin.lasting) for pin in answer.stays[node].pins]
+    return [(pin.pod.removeprefix("default/"), pin.check, pin.lasting) for pin in answer.stays[node].pins]

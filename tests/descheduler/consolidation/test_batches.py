@@ -8,7 +8,7 @@ import pytest
 from policies.consolidation.batches import next_moves, seconds_needed
 from policies.consolidation.quiet import Trouble, unquiet_nodes, why_not_quiet
 from policies.consolidation.reopening import why_abandoned, why_overdue
-from policies.eviction.rails.order import first_refusal
+from policies.eviction.checks.order import first_refusal
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.consolidation import Move
 from policies.values.evictions import Candidate, RecordState
@@ -36,7 +36,7 @@ def moves(context, **targets):
 
 def next_of(context, **targets):
     found = next_moves(moves(context, **targets), context)
-    return [move.pod for move in found.moves], found.refusal and found.refusal.rail
+    return [move.pod for move in found.moves], found.refusal and found.refusal.check
 
 
 def limit(scope, most):
@@ -88,7 +88,7 @@ def test_refused_eviction_holds_the_moves_but_is_no_failure():
 
     found = next_moves(moves(context, web_0="n2", api_0="n3"), context)
 
-    assert (found.moves, found.refusal.rail, found.failure) == ((), "refused-lately", None)
+    assert (found.moves, found.refusal.check, found.failure) == ((), "refused-lately", None)
 
 
 @pytest.mark.parametrize(
@@ -103,7 +103,7 @@ def test_its_moves_leave_the_limits_of_relief_alone(rule, relief, consolidation)
 
     refusal = first_refusal(Candidate(pod=pod, node="n1", rule="buoyancy", reason=""), context)
 
-    assert (refusal and refusal.rail, next_of(context, web_0="n2")[1]) == (relief, consolidation)
+    assert (refusal and refusal.check, next_of(context, web_0="n2")[1]) == (relief, consolidation)
 
 
 @pytest.mark.parametrize(

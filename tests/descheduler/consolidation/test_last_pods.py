@@ -92,7 +92,7 @@ def test_a_pod_that_is_only_observed_is_not_left_to_a_drain(settings, pins):
 
     assert drained(answer) == ([] if pins else ["default/dns-0"])
     assert ("default is not in enforce" in str(answer.stays.get("n1"))) == pins
-    assert any(map(immovable.rail_of, cluster.pods.values())) == pins
+    assert any(map(immovable.check_of, cluster.pods.values())) == pins
 
 
 def test_a_single_replica_is_not_left_to_a_held_drain_which_may_time_out():

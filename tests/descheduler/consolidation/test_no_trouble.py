@@ -246,7 +246,7 @@ MOVES = [
 def recheck(*, layout=QUARTER_FULL, nodes=None, measured=NOTHING_MEASURED, settings=None, **changes):
     cluster = cluster_of(layout, nodes={"n1": {"taints": (CLOSED_TAINT,)}, **(nodes or {})}, **changes)
     refusal = check_moves(context_of(cluster, **(settings or {})), MOVES, ["n1"], measured=measured)
-    return refusal and refusal.rail
+    return refusal and refusal.check
 
 
 def crowd(**changes):
@@ -254,7 +254,7 @@ def crowd(**changes):
 
 
 @pytest.mark.parametrize(
-    ("changes", "rail"),
+    ("changes", "check"),
     [
         ({}, None),
         ({"pods": {"web-0": {"terminating": True}}}, None),
@@ -280,5 +280,5 @@ def crowd(**changes):
         ),
     ],
 )
-def test_remaining_moves_are_checked_on_fresh_state(changes, rail):
-    assert recheck(**changes) == rail
+def test_remaining_moves_are_checked_on_fresh_state(changes, check):
+    assert recheck(**changes) == check

@@ -148,7 +148,7 @@ def test_packing_and_evening_out_the_same_nodes_is_rejected():
 
 
 @pytest.mark.parametrize(
-    ("change", "rail", "lasting", "by_itself"),
+    ("change", "check", "lasting", "by_itself"),
     [
         ({"owner": None}, "bare", True, True),
         ({"namespace": "kube-system"}, "protected-namespace", True, True),
@@ -161,16 +161,16 @@ def test_packing_and_evening_out_the_same_nodes_is_rejected():
         ({"phase": Phase.PENDING, "ready": False}, "pending", False, False),
     ],
 )
-def test_one_pod_pins_its_node_and_none_leaves_it(change, rail, lasting, by_itself):
+def test_one_pod_pins_its_node_and_none_leaves_it(change, check, lasting, by_itself):
     cluster = cluster_of(pods={"web-0": change})
 
     answer = find(cluster, ask=ONLY_N1)
 
-    assert [pin[1:] for pin in pins_of(answer, "n1")] == [(rail, lasting)]
+    assert [pin[1:] for pin in pins_of(answer, "n1")] == [(check, lasting)]
     assert not answer.moves
     if by_itself is not None:
         immovable = ImmovablePods(context_of(cluster).policy, "bayplan-system")
-        assert immovable.rail_of(cluster.pods["uid-web-0"]) == (rail if by_itself else None)
+        assert immovable.check_of(cluster.pods["uid-web-0"]) == (check if by_itself else None)
 
 
 def test_lasting_pins_are_named_first():

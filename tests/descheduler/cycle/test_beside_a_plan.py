@@ -119,7 +119,7 @@ def test_plan_cannot_claim_between_a_moves_check_and_its_record_but_can_during_i
 
     (line,) = process.run().decisions
 
-    assert (entered, line.rail, site.witness.evicted) == ([False], "plan-active", {})
+    assert (entered, line.check, site.witness.evicted) == ([False], "plan-active", {})
 
 
 def test_victims_share_one_step_of_waiting_for_a_plan_that_holds_every_pod():
@@ -136,7 +136,7 @@ def test_victims_share_one_step_of_waiting_for_a_plan_that_holds_every_pod():
 
     result = process.run()
 
-    assert [line.rail for line in result.decisions] == ["plan-active"] * 2
+    assert [line.check for line in result.decisions] == ["plan-active"] * 2
     assert result.duration == pytest.approx(site.policy.signals.step, abs=1)
 
 

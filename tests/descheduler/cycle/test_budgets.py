@@ -17,10 +17,10 @@ def test_two_single_runs_share_budgets_and_cool_downs() -> None:
 
     second = site.process("run-2")
     site.others["n1"], site.demands["api"] = 3.0, 1.6
-    rails = refusals(second, after=90)
+    checks = refusals(second, after=90)
 
     assert site.evictions() == ["web-0"]
-    assert set(rails.values()) == {"limits"}
+    assert set(checks.values()) == {"limits"}
     second.elector.release()
     site.process("run-3").run(after=TEN_MINUTES)
     assert len(site.evictions()) == 2
@@ -89,10 +89,10 @@ def test_fc_084_an_evacuation_in_the_background_fills_the_nodes_budget() -> None
     process = site.process()
 
     process.run()
-    rails = refusals(process, after=280)
+    checks = refusals(process, after=280)
 
     assert site.evictions() == ["web-0"]
-    assert rails == {"n1": "limits"}
+    assert checks == {"n1": "limits"}
 
 
 @pytest.mark.slow
@@ -103,9 +103,9 @@ def test_fc_001_a_pod_that_no_node_suits_better_goes_once_until_there_is_another
     process = site.process()
     process.run()
 
-    rails = [next(iter(refusals(process, after=900).values()), "") for _ in range(4)]
+    checks = [next(iter(refusals(process, after=900).values()), "") for _ in range(4)]
     again = len(site.evictions())
     site.edit("nodes", "n3", {"spec": {"unschedulable": None}})
     process.run(after=60)
 
-    assert (rails[-1], again, len(site.evictions())) == ("moved-in-vain", 1, 2)
+    assert (checks[-1], again, len(site.evictions())) == ("moved-in-vain", 1, 2)

@@ -190,7 +190,7 @@ def test_cycle_does_not_wait_for_a_plan_beyond_the_next_one() -> None:
 
     (line,) = process.run().decisions
 
-    assert (line.rail, site.evictions()) == ("plan-active", [])
+    assert (line.check, site.evictions()) == ("plan-active", [])
     assert site.clock.monotonic() - began <= site.policy.signals.step + 1
 
 

@@ -80,13 +80,13 @@ def test_replica_prefers_a_node_without_its_siblings_but_is_not_stuck_without_on
 def test_protected_pod_is_reported_and_the_next_best_goes():
     site = site_of({"n1": 1.1, "n2": 0.1, "n3": 0.1}, {"pair": ("n1", 1.6, "rest"), "web": ("n1", 1.2)})
 
-    assert [(line.pod.name, line.rail) for line in decide(site)] == [("pair-0", "ready-floor"), ("web-0", "")]
+    assert [(line.pod.name, line.check) for line in decide(site)] == [("pair-0", "ready-floor"), ("web-0", "")]
 
 
 def test_small_pod_is_no_scapegoat_for_a_protected_one():
     site = site_of({"n1": 1.5, "n2": 0.1, "n3": 0.1}, {"hog": ("n1", 5.0, "rest"), "web": ("n1", 0.2)})
 
-    assert [line.rail for line in decide(site)] == ["ready-floor", "bystander"]
+    assert [line.check for line in decide(site)] == ["ready-floor", "bystander"]
 
 
 def test_node_that_is_not_hot_now_gives_no_pod_whatever_its_history():
@@ -99,7 +99,7 @@ def test_node_that_is_not_hot_now_gives_no_pod_whatever_its_history():
 def test_overloaded_cluster_asks_for_capacity():
     (line,) = decide(site_of({"n1": 1.3, "n2": 0.95, "n3": 0.6}, {"web": ("n1", 1.0)}))
 
-    assert line.rail == "cluster-overloaded"
+    assert line.check == "cluster-overloaded"
     assert line.message == (
         "the 3 schedulable nodes use 95% of their cpu together (limit 90%), "
         "so moving pods would only spread the overload; add capacity"
@@ -111,7 +111,7 @@ def test_move_must_be_worth_its_price_and_only_the_best_pod_is_reported():
 
     (line,) = decide(site_of({"n1": 1.05, "n2": 0.1, "n3": 0.1}, pods, rule={"price": 2}))
 
-    assert (line.pod.name, line.rail) == ("web-0", "not-worth-moving")
+    assert (line.pod.name, line.check) == ("web-0", "not-worth-moving")
     assert line.message.startswith(
         "the move would help too little: n1 is expected to be above 90% for 100% of the time, and for 0% without this"
     )

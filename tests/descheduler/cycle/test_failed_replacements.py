@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.eviction.rails.order import first_plan_refusal, under_plan
+from policies.eviction.checks.order import first_plan_refusal, under_plan
 from policies.values.evictions import Landing
 from policies.values.other_namespaces import WITHHELD
 from simulator.kube.objects import timestamp
@@ -131,7 +131,7 @@ def test_failures_in_two_workloads_stop_the_cluster_until_other_pods_start():
 def test_plan_takes_no_pod_of_a_workload_whose_replacement_failed():
     context = make_situation(records=(make_record(ago=700, landing=Landing.TIMED_OUT),))
 
-    assert first_plan_refusal(make_candidate(), under_plan(context)).rail == "failed-replacement"
+    assert first_plan_refusal(make_candidate(), under_plan(context)).check == "failed-replacement"
 
 
 def test_other_namespaces_move_on_until_a_replacement_fails_there_too():

@@ -72,7 +72,7 @@ def test_names_that_several_clusters_share_evict_nobody() -> None:
     (line,) = site.process().run().decisions
 
     assert site.evictions() == []
-    assert (line.rail, line.message) == ("several-clusters", "pod default/web-0 has series with cluster=...")
+    assert (line.check, line.message) == ("several-clusters", "pod default/web-0 has series with cluster=...")
 
 
 @pytest.mark.expects_blind("returned no data")
@@ -96,7 +96,7 @@ def test_without_history_every_candidate_is_refused() -> None:
 
     result = site.process().run()
 
-    assert [line.rail for line in result.decisions] == ["no-history"]
+    assert [line.check for line in result.decisions] == ["no-history"]
     assert site.evictions() == []
 
 
@@ -115,7 +115,7 @@ def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
         "0 of 2 pods may move; blocked mainly by unreadable (2): poddisruptionbudgets could not be read"
     )
     assert process.count("unreadable", kind="poddisruptionbudgets") == 1
-    assert process.count("refusals_total", rail="unreadable", rule="buoyancy") == 2
+    assert process.count("refusals_total", check="unreadable", rule="buoyancy") == 2
     assert {where for where, _ in site.events("EvictionRefused")} == {"Pod/web-0", "Pod/api-0"}
     site.server.faults.clear()
     process.run(after=15)
@@ -124,14 +124,14 @@ def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
 
 
 @pytest.mark.expects_blind("evictionrecords could not be read")
-def test_an_unreadable_ledger_refuses_everybody_and_says_so() -> None:
+def test_an_unreadable_records_refuses_everybody_and_says_so() -> None:
     site = hot()
     process = site.process()
     site.server.faults.add(Unconnected(), method="GET", path="*/evictionrecords")
 
     result = process.run()
 
-    assert {line.rail for line in result.decisions} == {"unreadable"}
+    assert {line.check for line in result.decisions} == {"unreadable"}
     assert "evictionrecords" in result.decisions[0].message
     assert "list/evictionrecords" in result.troubles
     assert site.evictions() == []
@@ -148,18 +148,18 @@ def test_a_cluster_that_cannot_be_read_again_before_acting_stops_the_eviction() 
 
     (line,) = process.run().decisions
 
-    assert (line.rail, site.evictions(), site.records()) == ("unreadable", [], {})
+    assert (line.check, site.evictions(), site.records()) == ("unreadable", [], {})
     assert "the cluster could not be read again" in line.message
 
 
 @pytest.mark.parametrize(
-    ("change", "rail"),
+    ("change", "check"),
     [
         pytest.param({"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}, "veto", id="vetoed meanwhile"),
         pytest.param({"metadata": {"uid": "uid-other"}}, "gone", id="another pod meanwhile"),
     ],
 )
-def test_a_victim_is_checked_again_on_fresh_state(change: dict[str, object], rail: str) -> None:
+def test_a_victim_is_checked_again_on_fresh_state(change: dict[str, object], check: str) -> None:
     site = hot(fallBack="none")
     process = site.process()
 
@@ -173,7 +173,7 @@ def test_a_victim_is_checked_again_on_fresh_state(change: dict[str, object], rai
     (line,) = process.run().decisions
 
     assert (line.kind, site.evictions(), site.records()) == ("refused", [], {})
-    assert line.rail == rail
+    assert line.check == check
 
 
 @pytest.mark.parametrize("fails", [False, True])
@@ -193,5 +193,5 @@ def test_no_plan_of_relief_is_requested_if_the_query_for_all_pods_fails(fails, m
     for node in ("n2", "n3"):
         site.edit("nodes", node, {"spec": {"taints": [{"key": "reserved", "effect": "NoSchedule"}]}})
 
-    assert {line.rail for line in site.process().run().decisions} == {"no-destination"}
+    assert {line.check for line in site.process().run().decisions} == {"no-destination"}
     assert len(asked) == (0 if fails else 1)

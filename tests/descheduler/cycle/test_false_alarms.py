@@ -5,20 +5,20 @@ import pytest
 from descheduler.cycle.signals import measure_pods
 from descheduler.cycle.state import evaluate
 from descheduler.cycle.status import status_of
-from descheduler.ledger.store import Ledger
+from descheduler.records.store import RecordList
 from policies.values.status import State
 from simulator.prometheus import SequentialQueries
 from sources.signals.prometheus.reader import PrometheusReader
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.descheduler.cycles import policy
 from tests.descheduler.scripted import ScriptedSignals
-from tests.goals import ConstantIstio
+from tests.latency_objectives import ConstantIstio
 
 
 def state_of(settings, *pods, failed=()):
     signals = ScriptedSignals(nodes={"n1": 0.1}, failed=dict.fromkeys(failed, "refused"))
     history = signals.history(NOW, span=settings.history_span)
-    return evaluate(make_cluster([make_node("n1")], pods), Ledger(records=(), now=NOW), history, settings)
+    return evaluate(make_cluster([make_node("n1")], pods), RecordList(records=(), now=NOW), history, settings)
 
 
 @pytest.mark.parametrize(

@@ -93,7 +93,7 @@ def add_web_with_a_replica_on_every_node(site):
     site.add("web", "n1", "n2", "n3", patch={"spec": {"affinity": affinity}})
 
 
-# Jobs and rollouts depend on what their controllers write, and are in tests/e2e/test_rails.py.
+# Jobs and rollouts depend on what their controllers write, and are in tests/e2e/test_checks.py.
 PROTECTED = {
     "empty budget": (add_web_with_an_empty_budget, "pdb"),
     "two budgets": (add_web_with_two_budgets, "pdb"),
@@ -104,27 +104,27 @@ PROTECTED = {
 }
 
 
-def assert_refused_everywhere(site, process, log, *, pod, rail):
-    assert f"/{pod} refused by {rail}: " in log
+def assert_refused_everywhere(site, process, log, *, pod, check):
+    assert f"/{pod} refused by {check}: " in log
     messages = [message for about, message in site.events("EvictionRefused") if about == f"Pod/{pod}"]
-    assert any(message.startswith(f"not evicted ({rail}): ") for message in messages), messages
-    assert process.count("refusals_total", rail=rail, rule="buoyancy") >= 1
+    assert any(message.startswith(f"not evicted ({check}): ") for message in messages), messages
+    assert process.count("refusals_total", check=check, rule="buoyancy") >= 1
     (report,) = site.server.all("deschedulerreports")
     decided = {line.get("pod"): line.get("rail") for line in report["status"]["lastRun"]["decisions"]}
-    assert decided[f"default/{pod}"] == rail
+    assert decided[f"default/{pod}"] == check
 
 
 @pytest.mark.parametrize("case", PROTECTED)
-def test_a_protected_pod_stays_and_the_refusal_names_its_rail_everywhere(case, caplog):
+def test_a_protected_pod_stays_and_the_refusal_names_its_check_everywhere(case, caplog):
     caplog.set_level("INFO")
-    add_workload, rail = PROTECTED[case]
+    add_workload, check = PROTECTED[case]
     site = new_site(demands={"web": 1.0}, others={"n1": 3.0}, pressure=0.5)
     add_workload(site)
 
     process, _ = run_cycles(site, 2)
 
     assert site.evictions() == []
-    assert_refused_everywhere(site, process, caplog.text, pod="web-0", rail=rail)
+    assert_refused_everywhere(site, process, caplog.text, pod="web-0", check=check)
 
 
 def test_of_two_replicas_on_hot_nodes_one_goes_and_the_limit_keeps_the_other(caplog):
@@ -136,7 +136,7 @@ def test_of_two_replicas_on_hot_nodes_one_goes_and_the_limit_keeps_the_other(cap
 
     (evicted,) = site.evictions()
     (staying,) = {"web-0", "web-1"} - {evicted}
-    assert_refused_everywhere(site, process, caplog.text, pod=staying, rail="limits")
+    assert_refused_everywhere(site, process, caplog.text, pod=staying, check="limits")
 
 
 @pytest.mark.slow

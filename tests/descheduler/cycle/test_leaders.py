@@ -36,9 +36,9 @@ def test_a_lost_answer_of_a_dead_process_counts_on_and_its_landing_is_found() ->
     successor = site.process("next")
     site.others["n1"] = 8.0
     successor.pause(20)
-    rails = refusals(successor, after=30)
+    checks = refusals(successor, after=30)
 
     assert successor.elector.leads()
-    assert set(rails.values()) == {"limits"}
+    assert set(checks.values()) == {"limits"}
     status = site.records()["web-0"]
     assert (status["state"], status["landing"]) == ("Unknown", "Moved")

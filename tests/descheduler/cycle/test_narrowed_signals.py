@@ -161,8 +161,8 @@ def test_the_loop_decides_as_a_single_run_with_late_and_corrected_samples(seed):
 
         with mock.patch.object(choosing, "choose", wraps=choosing.choose) as choose:
             assert loop.run(after=pause).decisions == single.run(after=pause).decisions
-        (*_, standings, troubled), (*_, all_standings, all_troubled) = (call.args for call in choose.call_args_list)
-        assert (dict(standings), troubled) == (dict(all_standings), all_troubled)
+        (*_, standings, recovering), (*_, all_standings, all_troubled) = (call.args for call in choose.call_args_list)
+        assert (dict(standings), recovering) == (dict(all_standings), all_troubled)
         assert loop.site.records() == single.site.records()
 
 
@@ -199,16 +199,16 @@ def test_a_correction_of_a_sample_that_was_read_before_counts(correction, evicte
     assert loop.site.evictions() == evicted
 
 
-@pytest.mark.parametrize(("newest", "troubled"), [(0.97, {"n1"}), (None, {"n1"}), (0.9, set())])
+@pytest.mark.parametrize(("newest", "recovering"), [(0.97, {"n1"}), (None, {"n1"}), (0.9, set())])
 @pytest.mark.expects_blind("Ready nodes have fresh signals")
-def test_trouble_lasts_until_a_value_ends_it(newest, troubled):
+def test_trouble_lasts_until_a_value_ends_it(newest, recovering):
     store, loop = hot()
     store.write("node_cpu", "n1", newest, loop.site.clock.now() - 20 * STEP)
 
     with mock.patch.object(choosing, "choose", wraps=choosing.choose) as choose:
         loop.run()
 
-    assert choose.call_args.args[-1] == troubled
+    assert choose.call_args.args[-1] == recovering
 
 
 @pytest.mark.parametrize(("earlier", "departed", "evicted"), [(0.9, 0, ["web-0"]), (0.1, 0, []), (0.9, 0.8, [])])

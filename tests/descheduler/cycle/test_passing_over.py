@@ -50,7 +50,7 @@ def test_a_used_limit_refuses_the_node_once_and_no_pod_is_queried(scope):
 
     result = process.run(after=15)
 
-    assert [(one.node, one.pod, one.rail) for one in result.decisions] == [("n1", None, "limits")]
+    assert [(one.node, one.pod, one.check) for one in result.decisions] == [("n1", None, "limits")]
     assert f"{scope} limit of 1 per 3 min" in result.summary()
     assert site.signals.asked == ["history"]
     assert [where for where, _ in site.events("EvictionRefused")] == ["Node/n1"]
@@ -68,7 +68,7 @@ def test_a_node_without_listed_pods_costs_what_it_costs_an_observer(scope):
     result = process.run(after=15)
 
     assert site.signals.asked == ["history"]
-    assert [(one.node, one.pod, one.rail) for one in result.decisions] == [("n1", None, "limits")]
+    assert [(one.node, one.pod, one.check) for one in result.decisions] == [("n1", None, "limits")]
     assert [where for where, _ in site.events("EvictionRefused")] == ["Node/n1"]
     assert "limit" not in result.status.cause
 
@@ -166,14 +166,14 @@ def test_a_change_ends_the_wait_of_a_stuck_node(change):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("others", "rail"), [(0.85, "no-useful-move"), (lambda _: None, "coverage")])
+@pytest.mark.parametrize(("others", "check"), [(0.85, "no-useful-move"), (lambda _: None, "coverage")])
 @pytest.mark.expects_blind("Ready nodes have fresh signals")
-def test_a_node_that_waits_for_other_nodes_never_waits_longer_than_a_calm_step(others, rail):
+def test_a_node_that_waits_for_other_nodes_never_waits_longer_than_a_calm_step(others, check):
     site = steady(calm_step=60)
     site.signals.nodes.update(n2=others, n3=others)
     process = site.process()
     process.run()
-    assert rail in process.run(after=3900 - site.clock.now() % 300).refusals()
+    assert check in process.run(after=3900 - site.clock.now() % 300).refusals()
 
     site.signals.nodes.update(n2=0.1, n3=0.1)
 

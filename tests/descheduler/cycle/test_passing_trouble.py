@@ -56,9 +56,9 @@ class Flapping:
         self.site.edit("nodes", "n1", self._patch if trouble else WELL)
 
     def run(self, *pauses, trouble):
-        """Run a cycle after each pause, and return the rails that refused in the last."""
+        """Run a cycle after each pause, and return the safety checks that refused in the last."""
         self.switch(trouble=trouble)
-        return {one.rail for one in [self.process.run(after=pause) for pause in pauses][-1].decisions}
+        return {one.check for one in [self.process.run(after=pause) for pause in pauses][-1].decisions}
 
     def hand_over(self, process):
         """Let another process lead, once the Lease has run out."""

@@ -25,7 +25,7 @@ def test_a_pod_that_fits_by_requests_but_not_by_load_gets_a_request():
     (line,) = process.run().decisions
 
     request = process.queue.peek(RELIEF)
-    assert (line.rail, request.relief) == ("no-useful-move", {"uid-big-0"})
+    assert (line.check, request.relief) == ("no-useful-move", {"uid-big-0"})
     assert (request.purpose.exchange.node, request.purpose.exchange.excess) == ("n1", pytest.approx(0.05))
 
 

@@ -71,7 +71,7 @@ def test_a_gain_in_headroom_needs_measured_nodes(site):
 
 
 @pytest.mark.parametrize(("cores", "evicted"), [(0.5, ["web-0"]), (3.9, [])])
-def test_a_node_that_is_measured_as_congested_is_no_destination(site, cores, evicted):
+def test_a_node_that_is_measured_as_overloaded_is_no_destination(site, cores, evicted):
     site.demands, site.others = {"web": 0.1}, {"n3": cores}
 
     site.process(rules=(RULE,)).run()
@@ -79,15 +79,15 @@ def test_a_node_that_is_measured_as_congested_is_no_destination(site, cores, evi
     assert site.evictions() == evicted
 
 
-def test_rails_hold_for_every_rule(site):
+def test_checks_hold_for_every_rule(site):
     site.demands = {"web": 0.1}
     site.edit("pods", "web-0", {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}})
 
     assert refusals(site.process(rules=(RULE,))) == {"web-0": "veto"}
 
 
-@pytest.mark.parametrize(("node", "rail"), [("n1", "no-longer-proposed"), ("n3", "no-useful-move")])
-def test_reason_and_gain_are_checked_again_before_the_eviction(site, node, rail):
+@pytest.mark.parametrize(("node", "check"), [("n1", "no-longer-proposed"), ("n3", "no-useful-move")])
+def test_reason_and_gain_are_checked_again_before_the_eviction(site, node, check):
     site.demands = {"web": 0.1}
 
     class Relabelled(ListedClusters):
@@ -97,4 +97,4 @@ def test_reason_and_gain_are_checked_again_before_the_eviction(site, node, rail)
 
     process = site.process(rules=(RULE,), clusters=Relabelled(site.server, site.clock))
 
-    assert (refusals(process), site.evictions()) == ({"web-0": rail}, [])
+    assert (refusals(process), site.evictions()) == ({"web-0": check}, [])

@@ -63,7 +63,7 @@ def test_a_kind_is_read_and_evicted_only_once_the_policy_names_it():
     site = hot(owners=())
     process = site.process()
     (line,) = process.run().decisions
-    assert (line.rail, reads(site)) == ("rollout", 0)
+    assert (line.check, reads(site)) == ("rollout", 0)
     assert "eviction.scalableOwners does not list" in line.message
 
     site.policy = policy(scalableOwners=[CLONE_SET])
@@ -111,7 +111,7 @@ def test_an_owner_that_is_not_known_to_be_at_rest_protects(prepare, words):
 
     (line,) = site.process().run().decisions
 
-    assert (line.rail, site.evictions()) == ("rollout", [])
+    assert (line.check, site.evictions()) == ("rollout", [])
     assert words in line.message
 
 

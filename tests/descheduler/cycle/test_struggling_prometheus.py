@@ -24,7 +24,7 @@ from sources.signals.reader import Inventory
 from tests.backfilled import prometheus_with
 from tests.builders import GIB, NOW
 from tests.descheduler.site import WIDE, Process, Site
-from tests.goals import policy_with
+from tests.latency_objectives import policy_with
 from tests.raw import raw_node
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]
@@ -149,9 +149,9 @@ class Trial:
         return {line.node: line.destination for line in moves if line.node in HOT}
 
     def refusals(self):
-        """Count the last cycle's refusals of overloaded nodes by rail."""
+        """Count the last cycle's refusals of overloaded nodes by safety check."""
         refused = (line for line in self.result.decisions if line.kind is DecisionKind.REFUSED)
-        return Counter(line.rail for line in refused if line.node in HOT)
+        return Counter(line.check for line in refused if line.node in HOT)
 
 
 @pytest.fixture
@@ -372,7 +372,7 @@ def delay(trial, monkeypatch, owner, name):
     monkeypatch.setattr(owner, name, delayed)
 
 
-@pytest.mark.parametrize(("owner", "name"), [(cycle_signals, "find_goals"), (ListedClusters, "snapshot")])
+@pytest.mark.parametrize(("owner", "name"), [(cycle_signals, "find_objectives"), (ListedClusters, "snapshot")])
 def test_a_pause_of_the_descheduler_is_not_blamed_on_the_clock_of_prometheus(start, monkeypatch, owner, name):
     trial = start()
     delay(trial, monkeypatch, owner, name)
@@ -385,7 +385,7 @@ def test_a_pause_of_the_descheduler_is_not_blamed_on_the_clock_of_prometheus(sta
 def test_a_clock_that_is_ahead_still_stops_moves_after_a_pause(start, monkeypatch):
     trial = start()
     trial.clock_ahead = 30.0
-    delay(trial, monkeypatch, cycle_signals, "find_goals")
+    delay(trial, monkeypatch, cycle_signals, "find_objectives")
 
     assert trial.run() == {}
     assert "the clock of Prometheus is 29 s ahead" in trial.result.status.cause

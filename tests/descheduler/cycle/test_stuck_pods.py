@@ -45,7 +45,7 @@ def test_restarts_that_do_not_help_back_off_and_stop_nothing_else():
         site.clock.advance(5)
 
     assert [round((later - earlier) / 605) for earlier, later in pairwise(eviction_times(site))] == [2, 4, 8]
-    assert ([line.rail for line in result.decisions], result.status.state) == (["back-off"], State.ACTING)
+    assert ([line.check for line in result.decisions], result.status.state) == (["back-off"], State.ACTING)
 
 
 def test_restarts_that_help_follow_each_other_without_back_off():
@@ -155,7 +155,7 @@ def test_one_rule_s_limit_does_not_hold_back_another_rule():
 
     lines = site.process().run().decisions
 
-    assert [(line.rule, line.pod.name, line.rail) for line in lines] == [
+    assert [(line.rule, line.pod.name, line.check) for line in lines] == [
         ("tooManyRestarts", "api-0", ""),
         ("tooManyRestarts", "db-0", "limits"),
         ("tooManyRestarts", "web-0", "limits"),

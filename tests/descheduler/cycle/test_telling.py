@@ -22,18 +22,18 @@ def test_fc_082_events_and_counters_name_policy_reason_source_and_destination() 
     assert process.count("decisions_total", rule="buoyancy", decision="evicted") == 1
 
 
-def test_a_refusal_names_its_rail_in_log_event_and_metric(caplog: pytest.LogCaptureFixture) -> None:
+def test_a_refusal_names_its_check_in_log_event_and_metric(caplog: pytest.LogCaptureFixture) -> None:
     caplog.set_level("INFO")
     site = hot()
     site.server.put(*(raw_pdb(app, app=app, spec={"minAvailable": 3}) for app in ("web", "api")))
     process = site.process()
 
-    rails = refusals(process)
+    checks = refusals(process)
 
-    assert rails == {"web-0": "pdb", "api-0": "pdb"}
+    assert checks == {"web-0": "pdb", "api-0": "pdb"}
     assert "default/web-0 refused by pdb: " in caplog.text
     assert dict(site.events("EvictionRefused"))["Pod/web-0"].startswith("not evicted (pdb): ")
-    assert process.count("refusals_total", rail="pdb", rule="buoyancy") == 2
+    assert process.count("refusals_total", check="pdb", rule="buoyancy") == 2
 
 
 def test_a_refusal_of_the_rule_itself_is_told_on_the_workload(caplog: pytest.LogCaptureFixture) -> None:
@@ -47,12 +47,12 @@ def test_a_refusal_of_the_rule_itself_is_told_on_the_workload(caplog: pytest.Log
 
     (line,) = process.run().decisions
 
-    assert (line.pod, str(line.workload), line.rail) == (None, "Deployment default/web", "not-a-placement-problem")
+    assert (line.pod, str(line.workload), line.check) == (None, "Deployment default/web", "not-a-placement-problem")
     assert "p99 of Deployment default/web refused by not-a-placement-problem: " in caplog.text
     ((where, message),) = site.events("EvictionRefused")
     assert where == "Deployment/web"
     assert message.startswith("no pod evicted (not-a-placement-problem): not a placement problem: 3 of 3 measured ")
-    assert process.count("refusals_total", rail="not-a-placement-problem", rule="soft-slo") == 1
+    assert process.count("refusals_total", check="not-a-placement-problem", rule="soft-slo") == 1
     (shown,) = site.server.all("deschedulerreports")
     assert shown["status"]["lastRun"]["decisions"][0]["workload"] == "Deployment default/web"
 

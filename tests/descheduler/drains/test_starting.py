@@ -11,14 +11,14 @@ from simulator.kube.objects import Failure, merged
 from sources.kube.api import ServerError
 from sources.kube.decode.pods import decode_lean_pod
 from tests.builders import NOW
-from tests.descheduler.moves.surge.steps import FENCE, owned_replica_set
+from tests.descheduler.moves.surge.steps import ADMISSION_POLICY, owned_replica_set
 from tests.policies.drains.cases import MARKS, POD, make_hold
 from tests.raw import raw_node, raw_object, raw_pod
 
 
 @pytest.fixture
 def detach(server, clock):
-    server.put(owned_replica_set(), FENCE)
+    server.put(owned_replica_set(), ADMISSION_POLICY)
 
     def run(*, leads=lambda: True, **metadata):
         server.put(raw_pod(labels=POD.labels, patch={"metadata": metadata}))

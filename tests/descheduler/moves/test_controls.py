@@ -16,13 +16,13 @@ from tests.descheduler.stops import BUSY, forbid_leases, heartbeat, kill_extende
 HALTS = {"paused": pause, "policy-rejected": reject, "no-extender": kill_extender, "unreadable": forbid_leases}
 
 
-@pytest.mark.parametrize("rail", HALTS)
+@pytest.mark.parametrize("check", HALTS)
 @pytest.mark.expects_blind("leases could not be read")
-def test_a_halt_refuses_every_candidate_and_writes_no_record(rail):
+def test_a_halt_refuses_every_candidate_and_writes_no_record(check):
     site = hot()
-    HALTS[rail](site)
+    HALTS[check](site)
 
-    assert refusals(site.process()) == {"web-0": rail, "api-0": rail}
+    assert refusals(site.process()) == {"web-0": check, "api-0": check}
     assert site.records() == {}
 
 
@@ -42,16 +42,16 @@ def test_a_halt_holds_up_to_the_last_read_before_the_call(halt):
     assert not result.status.state.healthy
 
 
-@pytest.mark.parametrize("rail", HALTS)
+@pytest.mark.parametrize("check", HALTS)
 @pytest.mark.expects_blind("leases could not be read")
-def test_a_halt_ends_the_retries_after_a_429(rail):
+def test_a_halt_ends_the_retries_after_a_429(check):
     site = hot(retryFor="10m")
     site.server.faults.add(BUSY, path="*/eviction")
-    site.clock.call_after(0.5, lambda: HALTS[rail](site))
+    site.clock.call_after(0.5, lambda: HALTS[check](site))
 
     (line,) = site.process().run().decisions
 
-    assert (line.rail, site.witness.evicted) == (rail, {})
+    assert (line.check, site.witness.evicted) == (check, {})
 
 
 def test_evictions_go_on_after_the_pause_is_deleted():
@@ -87,29 +87,29 @@ def test_one_read_of_a_lease_tells_whether_a_replica_would_steer(lease, evicted)
     assert site.evictions() == evicted
 
 
-@pytest.mark.parametrize("rail", ["no-extender", "unreadable"])
-def test_an_observing_run_decides_without_an_extender_and_remarks_on_it(rail):
+@pytest.mark.parametrize("check", ["no-extender", "unreadable"])
+def test_an_observing_run_decides_without_an_extender_and_remarks_on_it(check):
     site = hot(enforce=[])
-    HALTS[rail](site)
+    HALTS[check](site)
 
     result = site.process().run()
 
     assert result.evictable == 1
-    expected = f"observing: enforce is empty; when enforcing, evictions would be refused by {rail}: "
+    expected = f"observing: enforce is empty; when enforcing, evictions would be refused by {check}: "
     assert str(result.status).startswith(expected)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("rail", ["paused", "policy-rejected", "unreadable"])
-def test_a_halt_aborts_a_plan_between_two_evictions(rail):
+@pytest.mark.parametrize("check", ["paused", "policy-rejected", "unreadable"])
+def test_a_halt_aborts_a_plan_between_two_evictions(check):
     site = two_victims()
     process = started(site)
-    site.server.faults.add(After(lambda: HALTS[rail](site)), path="*/eviction")
+    site.server.faults.add(After(lambda: HALTS[check](site)), path="*/eviction")
 
     process.attempt()
 
     assert (len(site.evictions()), site.plan().phase) == (1, PlanPhase.ABORTED)
-    assert rail == "unreadable" or process.count("plan_ends_total", reason=rail) == 1
+    assert check == "unreadable" or process.count("plan_ends_total", reason=check) == 1
     released(site)
 
 

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionGate, RetryBackoff
+from descheduler.records.store import RecordStore
 from policies.values.evictions import RecordState, Refusal
 from simulator.kube.faults import Before, Fail, LostAnswer, LostRequest, Unconnected
 from simulator.kube.objects import Failure
@@ -42,7 +42,7 @@ def test_the_same_seed_gives_the_same_pauses() -> None:
     assert first == second
 
 
-def test_ledger_record_and_lease_come_before_the_call(server: ApiServer, put_pod: PutPod) -> None:
+def test_records_record_and_lease_come_before_the_call(server: ApiServer, put_pod: PutPod) -> None:
     process, pod = Process(server), put_pod()
     server.calls.clear()
 
@@ -76,8 +76,8 @@ def test_what_was_done_is_told_to_the_next_check(server: ApiServer, put_pod: Put
 
     process.act(put_pod("web-0"), put_pod("web-1"))
 
-    ledger, done = process.seen[1]
-    assert [record.name for record in ledger.records] == ["uid-web-0"]
+    record_list, done = process.seen[1]
+    assert [record.name for record in record_list.records] == ["uid-web-0"]
     assert [each.candidate.pod.name for each in done] == ["web-0"]
 
 
@@ -90,14 +90,14 @@ def test_a_victim_that_fails_the_check_leaves_no_record(server: ApiServer, put_p
     assert (records(server), calls(server), attempt.happened) == ({}, 0, False)
 
 
-def test_an_unreadable_ledger_means_no_eviction(server: ApiServer, put_pod: PutPod) -> None:
+def test_an_unreadable_records_means_no_eviction(server: ApiServer, put_pod: PutPod) -> None:
     process = Process(server)
     server.faults.add(Fail(Failure(403, "Forbidden", "no right")), method="GET", path=RECORDS)
 
     (attempt,) = process.act(put_pod())
 
     assert attempt.refusal is not None
-    assert attempt.refusal.rail == "ledger"
+    assert attempt.refusal.check == "ledger"
     assert "403" in attempt.refusal.message
     assert calls(server) == 0
 
@@ -141,7 +141,7 @@ def test_after_a_refusal_the_next_attempt_has_a_record_of_its_own(server: ApiSer
 
 def test_a_record_that_appears_between_list_and_create_wins(server: ApiServer, put_pod: PutPod) -> None:
     process, pod = Process(server), put_pod()
-    other = LedgerStore(server.connect("b"), namespace="bayplan-system", writer="b", clock=server.clock)
+    other = RecordStore(server.connect("b"), namespace="bayplan-system", writer="b", clock=server.clock)
     draft = evicting.draft_record(victim(pod), policy_hash="")
     race = Before(lambda: other.write(draft, name="uid-web-0", state=RecordState.INTENT))
     server.faults.add(race, method="POST", path=RECORDS, user="a")

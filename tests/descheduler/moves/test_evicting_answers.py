@@ -6,7 +6,7 @@ import math
 import pytest
 
 from descheduler.evictor import AnswerKind
-from policies.eviction.rails.limits import PDB
+from policies.eviction.checks.limits import PDB
 from policies.values.evictions import RecordState, Refusal
 from simulator.clock import ManualClock
 from simulator.kube.faults import After, Fail, LostAnswer

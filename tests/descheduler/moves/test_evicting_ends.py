@@ -27,7 +27,7 @@ def test_a_process_that_is_told_to_end_starts_nothing_new(server: ApiServer, put
 
     assert first.happened
     assert second.refusal is not None
-    assert second.refusal.rail == "stopping"
+    assert second.refusal.check == "stopping"
     assert states(server) == {"uid-web-0": "Accepted"}
 
 
@@ -41,7 +41,7 @@ def test_another_policy_ends_the_attempt_before_and_after_the_record(server: Api
 
     first, second = process.act(put_pod("web-0"), put_pod("web-1"))
 
-    assert [attempt.refusal and attempt.refusal.rail for attempt in (first, second)] == ["policy-changed"] * 2
+    assert [attempt.refusal and attempt.refusal.check for attempt in (first, second)] == ["policy-changed"] * 2
     assert (states(server), calls(server)) == ({"uid-web-0": "Refused"}, 0)
 
 
@@ -86,11 +86,11 @@ def test_a_killed_process_is_counted_once_and_not_repeated(
     successor.elector.step()
     clock.advance(15)
     successor.elector.step()
-    ledger = successor.keeper.settle(successor.keeper.read(), runs=lambda _: not evicted)
+    record_list = successor.keeper.settle(successor.keeper.read(), runs=lambda _: not evicted)
     (attempt,) = successor.act(pod)
 
     assert successor.elector.leads()
-    assert [(record.state, record.counts) for record in ledger.records] == [(RecordState.INTENT, True)]
+    assert [(record.state, record.counts) for record in record_list.records] == [(RecordState.INTENT, True)]
     assert attempt.refusal is not None
     assert (is_going(server), len(states(server)), states(server)) == (evicted, 1, {"uid-web-0": "Intent"})
 

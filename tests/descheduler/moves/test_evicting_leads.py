@@ -15,7 +15,7 @@ def test_without_the_lease_nothing_is_read_written_or_called(server: ApiServer, 
     (attempt,) = process.act(pod)
 
     assert attempt.refusal is not None
-    assert (attempt.refusal.rail, len(server.calls)) == ("lease", 0)
+    assert (attempt.refusal.check, len(server.calls)) == ("lease", 0)
 
 
 def test_a_lease_lost_while_the_record_is_written_stops_the_call(
@@ -43,7 +43,7 @@ def test_fc_080_a_leader_that_loses_the_lease_sends_no_further_eviction(
     attempts = process.act(*pods)
 
     assert [attempt.happened for attempt in attempts] == [True, True, False, False, False]
-    assert {attempt.refusal.rail for attempt in attempts if attempt.refusal} == {"lease"}
+    assert {attempt.refusal.check for attempt in attempts if attempt.refusal} == {"lease"}
     successor = Process(server, "b")
     clock.advance(16)
     successor.elector.step()

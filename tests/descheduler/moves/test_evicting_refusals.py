@@ -1,4 +1,4 @@
-"""What stops an eviction although the rails permit it."""
+"""What stops an eviction although the safety checks permit it."""
 
 import random
 from dataclasses import replace
@@ -7,7 +7,6 @@ from types import SimpleNamespace
 import pytest
 
 from descheduler.evictor import ApiEvictor
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import (
     STALE,
     EvictionDependencies,
@@ -17,6 +16,7 @@ from descheduler.moves.evicting import (
     draft_record,
     evict_victims,
 )
+from descheduler.records.store import RecordStore
 from policies.eviction.reservations import with_reservation
 from policies.model.eviction import Steering
 from policies.values.evictions import Refusal
@@ -28,7 +28,7 @@ from tests.policies.situations import make_policy
 
 @pytest.fixture
 def evict(server, clock, put_pod):
-    """Return the rail that refused each pod, or None."""
+    """Return the safety check that refused each pod, or None."""
 
     def run(*names, surge=False, **changes):
         options = EvictionOptions(
@@ -39,7 +39,7 @@ def evict(server, clock, put_pod):
             draft=lambda one: draft_record(one, policy_hash=""),
         )
         deps = EvictionDependencies(
-            ledger_store=LedgerStore(server, namespace="bayplan-system", writer="a", clock=clock),
+            record_store=RecordStore(server, namespace="bayplan-system", writer="a", clock=clock),
             leads=lambda: True,
             stopping=lambda: False,
             outdated=lambda: False,
@@ -52,16 +52,16 @@ def evict(server, clock, put_pod):
         attempts = evict_victims(
             victims, options=replace(options, **changes), deps=deps, revalidate=lambda one, **_: one
         )
-        return [one.refusal and one.refusal.rail for one in attempts]
+        return [one.refusal and one.refusal.check for one in attempts]
 
     return run
 
 
-@pytest.mark.parametrize(("seconds", "rail"), [(0.5, None), (0.75, STALE)])
-def test_stale_decision_starts_no_eviction(server, clock, evict, seconds, rail):
+@pytest.mark.parametrize(("seconds", "check"), [(0.5, None), (0.75, STALE)])
+def test_stale_decision_starts_no_eviction(server, clock, evict, seconds, check):
     server.faults.add(After(lambda: clock.advance(seconds)), path=EVICTIONS)
 
-    assert evict("web-0", "web-1") == [None, rail]
+    assert evict("web-0", "web-1") == [None, check]
 
 
 def test_retry_may_outlast_the_decision(server, evict):
@@ -85,7 +85,7 @@ def test_gate_admits_one_at_a_time_and_names_it():
     gate = EvictionGate()
 
     with gate.single() as first, gate.single() as second, gate.step(lambda _: True) as step:
-        assert (first, step.rail, gate.enter("a")) == (None, "stopping", False)
+        assert (first, step.check, gate.enter("a")) == (None, "stopping", False)
         assert second.message.startswith("another cycle is running")
     assert (gate.enter("a"), gate.enter("b")) == (True, False)
     with gate.single() as refusal:

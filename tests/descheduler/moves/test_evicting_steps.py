@@ -7,7 +7,6 @@ from dataclasses import replace
 import pytest
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import (
     EvictionDependencies,
     EvictionGate,
@@ -17,6 +16,7 @@ from descheduler.moves.evicting import (
     draft_record,
     evict_victims,
 )
+from descheduler.records.store import RecordStore
 from policies.plans.purposes.registry import PENDING_PODS
 from policies.values.evictions import Action, Landing, Refusal, Victim
 from policies.values.plans import Plan
@@ -50,7 +50,7 @@ class Run:
             draft=lambda victim: draft_record(victim, policy_hash=""),
         )
         usual_deps = EvictionDependencies(
-            ledger_store=LedgerStore(ApiServer(clock), namespace="bayplan-system", writer="a", clock=clock),
+            record_store=RecordStore(ApiServer(clock), namespace="bayplan-system", writer="a", clock=clock),
             leads=lambda: True,
             stopping=lambda: False,
             outdated=lambda: False,
@@ -66,8 +66,8 @@ class Run:
             revalidate=self._check,
         )
 
-    def _check(self, victim, *, ledger, done):
-        assert victim.candidate.pod.uid not in {one.pod_uid for one in ledger.records}
+    def _check(self, victim, *, record_list, done):
+        assert victim.candidate.pod.uid not in {one.pod_uid for one in record_list.records}
         self.steps.append("check" + "".join(f" after {one.candidate.pod.name}" for one in done))
         return next(self._verdicts, None) or victim
 
@@ -178,7 +178,7 @@ def test_step_waits_for_the_lock_until_the_process_stops():
     gate, stops = EvictionGate(), [True, False]
 
     with gate.single(), gate.step(lambda _: stops.pop()) as refusal:
-        assert (refusal.rail, stops) == ("stopping", [])
+        assert (refusal.check, stops) == ("stopping", [])
 
 
 @pytest.mark.parametrize(("reserved", "stopping", "seconds"), [(None, False, 0), (60, False, 2), (60, True, 1)])

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from descheduler.cycle.live_snapshot import take_live_snapshot
-from descheduler.ledger.store import Ledger
 from descheduler.moves.rereading import ContextReader, ControlsReader, ListedClusters
+from descheduler.records.store import RecordList
 from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import KnownLoad
 from policies.values import cluster
@@ -36,7 +36,7 @@ def taken(site: Site, signals: ScriptedSignals | None = None, **changes: Any) ->
     )
 
 
-def test_it_holds_the_cluster_the_ledger_and_what_is_measured() -> None:
+def test_it_holds_the_cluster_the_records_and_what_is_measured() -> None:
     site = Site()
     site.add("web", "n1", "n2")
     site.server.put(encode_record(make_record(), OWN))
@@ -74,7 +74,7 @@ def test_a_policy_without_signals_asks_for_none() -> None:
 
 
 @pytest.mark.parametrize(("code", "reason", "unknown"), [(403, "Forbidden", True), (404, "NotFound", False)])
-def test_a_ledger_is_unknown_unless_its_kind_is_not_installed(code: int, reason: str, *, unknown: bool) -> None:
+def test_a_records_is_unknown_unless_its_kind_is_not_installed(code: int, reason: str, *, unknown: bool) -> None:
     site = Site()
     failure = Failure(code, reason, "evictionrecords")
     site.server.faults.add(Fail(failure), method="GET", path="*/evictionrecords", times=float("inf"))
@@ -107,7 +107,7 @@ def test_a_reread_context_has_all_that_is_known_of_the_load() -> None:
     known: dict[str, Any] = {one.name: frozenset({one.name}) for one in fields(KnownLoad)}
     reader = ContextReader(clusters, ControlsReader(api=site.server, namespace=OWN, clock=site.clock))
 
-    context = reader.reread(victim, Ledger(records=(), now=0.0), POLICY, KnownLoad(**known))
+    context = reader.reread(victim, RecordList(records=(), now=0.0), POLICY, KnownLoad(**known))
 
     assert isinstance(context, EvictionContext)
     assert {name for name, value in known.items() if getattr(context, name, value) != value} == set()

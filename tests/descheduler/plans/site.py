@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from threading import Event
 from typing import Any
 
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.evicting import EvictionGate
 from descheduler.plans.cluster_view import ListingClusterReader, ScalableOwnersReader
 from descheduler.plans.dependencies import PlanDependencies, PlanMetrics
@@ -20,6 +19,7 @@ from descheduler.plans.requests import PlanRequest, PlanRequestQueue
 from descheduler.plans.solve.request_solver import PlanningResult, PlanSolver
 from descheduler.plans.store import PlanSlotStore, PlanStore
 from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.records.store import RecordStore
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
@@ -211,7 +211,7 @@ class Process:
             store=PlanStore(api, namespace=OWN, clock=site.clock),
             slot=self.slot,
             replicas=self.replicas,
-            ledger_store=LedgerStore(api, namespace=OWN, writer=f"{holder}/plan", clock=site.clock),
+            record_store=RecordStore(api, namespace=OWN, writer=f"{holder}/plan", clock=site.clock),
             events=EventWriter(api, instance=name, clock=site.clock),
             reporter=Reporter(api, namespace=OWN),
             metrics=PlanMetrics(self.metrics.registry),

@@ -41,7 +41,7 @@ def test_what_can_be_placed_is_placed_beside_what_makes_no_sense() -> None:
     assert computed.plan is not None
     assert [entry.pod for entry in computed.plan.entries] == ["b"]
     assert computed.built is not None
-    assert {refusal.rail for refusal in computed.built.left_out.values()} == {"too-large"}
+    assert {refusal.check for refusal in computed.built.left_out.values()} == {"too-large"}
 
 
 @given(strategies.clusters(), st.integers(-(2**64), 2**64))

@@ -118,7 +118,7 @@ def test_pods_that_cannot_be_listed_are_no_state_to_solve() -> None:
     assert result.detail.startswith("pods: ")
 
 
-def test_ledger_that_cannot_be_read_stops_everything() -> None:
+def test_records_that_cannot_be_read_stops_everything() -> None:
     site = paper()
     process = started(site)
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no")), method="GET", path="*/evictionrecords")

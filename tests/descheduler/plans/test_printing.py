@@ -83,7 +83,7 @@ def test_the_tables_name_the_numbers_the_curve_and_who_is_left_out() -> None:
     assert text.endswith("improved, not proven optimal\n")
 
 
-def test_each_rail_that_holds_pods_is_told_by_one_of_them_which_names_the_setting() -> None:
+def test_each_check_that_holds_pods_is_told_by_one_of_them_which_names_the_setting() -> None:
     pods = [make_pod("a-0", workload="a"), make_pod("b-0", workload="b"), make_pod("huge", node=None, cpu=9000)]
     made = build(make_situation(make_cluster([make_node("n1")], pods), make_policy(ready_floor=7)))
     said = "0 Ready replicas of Deployment default/a would be left, but plan.eviction.minReadyReplicas is 7"

@@ -74,7 +74,7 @@ def test_cycle_evicts_no_pod_while_a_plan_is_installed() -> None:
 
     lines = process.run().decisions
 
-    assert [(line.rail, line.pod.name if line.pod else "") for line in lines] == [("plan-active", "web-0")]
+    assert [(line.check, line.pod.name if line.pod else "") for line in lines] == [("plan-active", "web-0")]
     assert site.evictions() == []
     process.gate.leave()
     process.run(after=15)
@@ -118,7 +118,7 @@ def test_every_move_of_a_relief_counts_against_its_rules_limit(most: int, evicti
     leader.planner.attempt(request, site.loaded, leader.queue)
 
     assert site.solver.asked[0].max_disruptions == most
-    assert [one.is_for_rule("buoyancy") for one in leader.deps.ledger_store.read().records] == [True] * evictions
+    assert [one.is_for_rule("buoyancy") for one in leader.deps.record_store.read().records] == [True] * evictions
 
 
 @pytest.mark.slow

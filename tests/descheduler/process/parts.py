@@ -59,7 +59,7 @@ def runner(process: Process, *, stop: threading.Event | None = None, interval: f
     site = process.site
     return CycleRunner(
         cycle=process.cycle,
-        ledger_store=process.keeper,
+        record_store=process.keeper,
         elector=process.elector,
         policy=lambda: LoadedPolicy(policy=site.policy, hash="abc"),
         metrics=process.metrics,

@@ -169,7 +169,7 @@ def test_a_process_stopped_while_it_evicts_finishes_the_write_and_starts_no_othe
 
     assert len(site.evictions()) == 1
     assert [status["state"] for status in site.records().values()] == ["Accepted"]
-    assert sorted(line.rail for line in result.decisions) == ["", "stopping"]
+    assert sorted(line.check for line in result.decisions) == ["", "stopping"]
     assert holder(site) == ""
 
 

@@ -69,7 +69,7 @@ class Scenario:
         found = []
         for after in self.runs:
             lines = process.run(after=after).decisions
-            found.append([(str(line.pod), line.kind, line.rail, line.destination) for line in lines])
+            found.append([(str(line.pod), line.kind, line.check, line.destination) for line in lines])
         return found, sorted(site.witness.evicted.items())
 
     def _policy(self, changed: Raw) -> Policy:
@@ -272,7 +272,7 @@ OF_THE_EXTENDER: Final = {
 }
 # They need further rights: test_scalable_owners.py and tests/scenarios/steering run clusters with them.
 WITH_A_COMPONENT: Final = {"eviction.surge", "eviction.scalableOwners", "steering.by", "steering.gates"}
-# No rule for load reads it; tests/cases/rails/just-misplaced.yaml varies it.
+# No rule for load reads it; tests/cases/checks/just-misplaced.yaml varies it.
 OF_PLACEMENT_RULES: Final = {"eviction.misplacedFor"}
 
 

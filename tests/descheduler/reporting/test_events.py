@@ -61,7 +61,7 @@ def test_a_run_without_memory_counts_up_the_last_runs_event(server: ApiServer) -
     assert [event["count"] for event in server.all("events")] == [3]
 
 
-def test_other_rails_and_other_pods_are_other_events(server: ApiServer) -> None:
+def test_other_checks_and_other_pods_are_other_events(server: ApiServer) -> None:
     writer(server).tell([refused(), refused(key="ready-floor"), refused("web-1"), refused()])
 
     assert len(server.all("events")) == 3

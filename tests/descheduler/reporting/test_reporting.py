@@ -16,11 +16,11 @@ from tests.descheduler.builders import landed, make_record, result
 
 
 def line(
-    kind: DecisionKind = DecisionKind.REFUSED, *, rail: str = "pdb", message: str = "0 allowed"
+    kind: DecisionKind = DecisionKind.REFUSED, *, check: str = "pdb", message: str = "0 allowed"
 ) -> EvictionDecision:
     """Return the decision on one pod."""
     return EvictionDecision(
-        kind=kind, rule="buoyancy", trouble="n1 hot", node="n1", pod=make_pod(), rail=rail, message=message
+        kind=kind, rule="buoyancy", trouble="n1 hot", node="n1", pod=make_pod(), check=check, message=message
     )
 
 
@@ -37,7 +37,7 @@ def test_totals_grow_over_runs_and_the_last_run_is_replaced(server: ApiServer) -
     moved = ((make_record(), landed(Landing.MOVED)),)
 
     assert reporter.write(result(line(), line(DecisionKind.EVICTED), troubles={"signals": "none"}))
-    assert reporter.write(result(line(rail="limits"), line(), landed=moved))
+    assert reporter.write(result(line(check="limits"), line(), landed=moved))
 
     assert status(server)["totals"] == {
         "cycles": 2,

@@ -29,7 +29,7 @@ def _judge(state: dict[str, Any]) -> ExtenderHandler:
     made = replace(make_state(standings, nodes=nodes, **state.get("policy", {})), plans=plans)
     for at, node in enumerate(state.get("steered", [])):
         workload = WorkloadRef("Deployment", "shop", "web")
-        made.ledger.put(
+        made.records.put(
             EvictionRecord(
                 name=f"u{at}",
                 pod_uid=f"u{at}",

@@ -25,7 +25,7 @@ class Scene:
     cache: PodAndNodeCache = field(default_factory=PodAndNodeCache)
     nudged: threading.Event = field(default_factory=threading.Event)
     pods: dict[str, Pod] = field(default_factory=dict)
-    congested: Sequence[str] = ()
+    overloaded: Sequence[str] = ()
 
     def __post_init__(self) -> None:
         self.plans = PlanTracker(self.cache, nudged=self.nudged)
@@ -61,7 +61,7 @@ class Scene:
         """Ask about a pod before our watch has shown it as kube-scheduler sends it."""
         with self.plans.lock:
             sight = self.plans.plan_view(pod, most_held=most_held, now=now)
-            standings = (make_standing(name, -1.0) for name in self.congested)
+            standings = (make_standing(name, -1.0) for name in self.overloaded)
             decision = decide_filter(pod, offered, make_view(*standings, plan=sight))
             self.plans.answered(sight, pod, decision, now=now)
         return decision

@@ -220,9 +220,9 @@ def test_a_node_that_takes_nobody_was_left_out_for_that(scene: Scene, node: Node
 
 
 @pytest.fixture
-def congested() -> Scene:
+def overloaded() -> Scene:
     """Return plans with one in force that also moves a pod of web to n1. Its replacement has nowhere else to go."""
-    made, moved = Scene(congested=SAMPLE), make_pod("old", workload="web", node="n2")
+    made, moved = Scene(overloaded=SAMPLE), make_pod("old", workload="web", node="n2")
     moved = replace(moved, requests=pending("a").requests)
     made.begin(make_plan(make_quota(), entries=[make_entry(VICTIM, "n2"), make_entry(moved, "n1")]))
     return made
@@ -235,8 +235,8 @@ def test_a_planned_pod_takes_other_room_while_the_victim_still_runs(scene: Scene
     assert not scene.plans.waiting
 
 
-def test_nor_is_one_missed_where_the_victim_still_runs(congested: Scene) -> None:
-    scene = congested
+def test_nor_is_one_missed_where_the_victim_still_runs(overloaded: Scene) -> None:
+    scene = overloaded
     scene.put(VICTIM)
     assert not scene.ask(pending("a"), offered=SAMPLE).passed
     assert not scene.was_nudged()
@@ -260,8 +260,8 @@ def test_nor_where_the_victim_still_has_the_host_port() -> None:
     assert not scene.was_nudged()
 
 
-def test_a_node_that_is_uncordoned_wakes_whoever_asked_while_our_watch_did_not_show_it(congested: Scene) -> None:
-    scene = congested
+def test_a_node_that_is_uncordoned_wakes_whoever_asked_while_our_watch_did_not_show_it(overloaded: Scene) -> None:
+    scene = overloaded
     scene.plans.node("n1", make_node("n1", cordoned=True))
     scene.ask(pending("a"), offered=SAMPLE)
     scene.was_nudged()

@@ -164,7 +164,7 @@ def test_a_node_that_becomes_free_because_a_pod_ended_is_told(scene: Scene) -> N
     assert scene.board.ratings.below == {}
 
 
-def test_a_congested_node_whose_signals_grow_old_is_unknown_and_free(scene: Scene) -> None:
+def test_an_overloaded_node_whose_signals_grow_old_is_unknown_and_free(scene: Scene) -> None:
     scene.read(0.95)
     assert scene.board.expires() == NOW + 50
 

@@ -97,7 +97,7 @@ def test_while_a_pod_sleeps_signals_are_read_every_second(clock: ManualClock) ->
 
 def test_a_replacement_that_is_sent_to_its_node_hurries_no_poll(clock: ManualClock) -> None:
     poller, memory, source = make_poller(clock)
-    memory.waiting_pods.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0, congested=False)
+    memory.waiting_pods.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0, overloaded=False)
 
     poller.run(SteppingEvent(clock, stop_at=20.0))
 

@@ -64,7 +64,7 @@ def chosen(pod, state, offered="abcd", **changes):
     return pinned_node_for(pod, [*offered], view_for(pod, state, **changes))
 
 
-def test_the_most_pinned_node_leads_and_a_congested_one_stays_last():
+def test_the_most_pinned_node_leads_and_an_overloaded_one_stays_last():
     pod, ratings = pinning("new-0"), Ratings(scores=SCORES, below={"c": 0.0})
     assert decide_prioritize(pod, [*"abcd"], view_for(pod, tracking(), ratings=ratings)) == [5, 1, 0, 1]
 
@@ -124,14 +124,14 @@ def test_replicas_share_no_zone_while_another_has_fewer():
 
 def test_a_node_is_not_preferred_if_the_pod_would_overload_it_at_its_peak():
     ratings = Extender({"n1": 0.3, "n2": 0.3}).board.ratings
-    gathering = Gathering(rail="veto", pinned={"n1": 2, "n2": 1}, zones={}, replicas={}, measured=True)
+    gathering = Gathering(check="veto", pinned={"n1": 2, "n2": 1}, zones={}, replicas={}, measured=True)
     peaks = {name: ratings.ranking.describe(name, ranked_pod("shop"))["cpu"]["peak"] for name in ("n1", "n2")}
 
     assert peaks["n1"] > 0.9 > peaks["n2"]
     assert choose_pinned_node(ranked_pod("shop"), ["n1", "n2"], gathering, ratings, avoid=()) == "n2"
 
 
-def test_explain_on_a_snapshot_names_the_rail_and_the_pinned_node():
+def test_explain_on_a_snapshot_names_the_check_and_the_pinned_node():
     pod, policy = pinning("new-0"), compiled().policy
     cluster = make_cluster([*map(make_node, "ab")], [pinning("x-0", "b"), pod])
     standings = {name: make_standing(name, 0.4) for name in "ab"}
@@ -171,7 +171,7 @@ def owned_by(kind):
 
 
 @pytest.mark.parametrize(
-    ("fields", "rail"),
+    ("fields", "check"),
     [
         ({}, None),
         ({"metadata__ownerReferences": []}, "bare"),
@@ -189,34 +189,34 @@ def owned_by(kind):
         ({"spec__schedulerName": "other"}, "scope"),
     ],
 )
-def test_the_extender_decodes_enough_to_tell_a_pin_and_takes_nothing_unknown_for_one(fields, rail):
+def test_the_extender_decodes_enough_to_tell_a_pin_and_takes_nothing_unknown_for_one(fields, check):
     raw, immovable = raw_pod(**fields), ImmovablePods(compiled().policy, "bayplan")
-    assert [immovable.rail_of(decode(raw)) for decode in (decode_lean_pod_with_protections, decode_pod)] == [rail] * 2
+    assert [immovable.check_of(decode(raw)) for decode in (decode_lean_pod_with_protections, decode_pod)] == [check] * 2
 
 
 @pytest.mark.parametrize(
-    ("kind", "volume", "rail"),
+    ("kind", "volume", "check"),
     [
         ("ReplicaSet", {"name": "logs", "emptyDir": {}}, "local-storage"),
         ("ReplicaSet", {"name": "logs", "hostPath": {"path": "/var/log"}}, "local-storage"),
         ("StatefulSet", {"name": "logs", "emptyDir": {}}, "local-storage"),
     ],
 )
-def test_a_local_volume_is_a_pin_although_a_rolling_update_discards_it(kind, volume, rail):
+def test_a_local_volume_is_a_pin_although_a_rolling_update_discards_it(kind, volume, check):
     policy = load(
         "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, enforce: ['*'], eviction: {likeRollingUpdate: true}}",
         file="p",
     )
     raw = raw_pod(metadata__ownerReferences=owned_by(kind), spec__volumes=[volume])
     immovable = ImmovablePods(policy.policy, "bayplan")
-    assert [immovable.rail_of(decode(raw)) for decode in (decode_lean_pod_with_protections, decode_pod)] == [rail] * 2
+    assert [immovable.check_of(decode(raw)) for decode in (decode_lean_pod_with_protections, decode_pod)] == [check] * 2
 
 
 def test_with_enrolment_the_scheduler_pins_no_pod():
     policy = load(
         "{apiVersion: bayplan.dev/v1alpha1, kind: Policy, enforce: ['*'], scope: {enrolment: true}}", file="p"
     ).policy
-    assert ImmovablePods(policy, "bayplan").rail_of(make_pod(scheduler_name="default-scheduler")) is None
+    assert ImmovablePods(policy, "bayplan").check_of(make_pod(scheduler_name="default-scheduler")) is None
 
 
 def test_explain_on_a_snapshot_names_the_node_that_a_pod_is_packed_on():

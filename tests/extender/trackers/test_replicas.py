@@ -12,7 +12,7 @@ from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase
 from simulator.clock import ManualClock
 from tests.builders import NOW, make_node, make_pod
-from tests.extender.fakes import CONGESTED, ONE_VICTIM, make_state
+from tests.extender.fakes import ONE_VICTIM, OVERLOADED, make_state
 from tests.policies.eviction_records import make_record
 
 
@@ -121,9 +121,9 @@ def test_a_pod_that_cannot_start_says_nothing_of_another_revision_or_ordinal():
 
 def _handler(*pods, records=()):
     clock = ManualClock()
-    state = replace(make_state([CONGESTED], clock=clock), replicas=_Watched(*pods).tracker)
+    state = replace(make_state([OVERLOADED], clock=clock), replicas=_Watched(*pods).tracker)
     for record in records:
-        state.ledger.put(record)
+        state.records.put(record)
     return ExtenderHandler(state), clock
 
 

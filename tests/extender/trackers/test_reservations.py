@@ -26,10 +26,10 @@ NODES = ["n2", "n3", "n4", "n5"]
 class Replica:
     """An extender replica that knows of the move of a pod of `web` to n3, with n4 as the next best node."""
 
-    def __init__(self, *congested, **record):
+    def __init__(self, *overloaded, **record):
         self.clock, self.cache = ManualClock(), PodAndNodeCache()
         self.tracker = ReservationTracker(self.cache)
-        standings = [make_standing(name, 0.0 if name in congested else 0.5) for name in NODES]
+        standings = [make_standing(name, 0.0 if name in overloaded else 0.5) for name in NODES]
         self.state = replace(make_state(standings, clock=self.clock), reservations=self.tracker)
         self.handler = ExtenderHandler(self.state)
         self.record(**record)
@@ -59,7 +59,7 @@ def test_replacement_gets_only_its_destination_and_other_pods_keep_off():
 
 
 @pytest.mark.parametrize(
-    ("offered", "congested", "passed"),
+    ("offered", "overloaded", "passed"),
     [
         (["n2", "n4", "n5"], [], ["n4"]),
         (NODES, ["n3"], ["n4"]),
@@ -67,11 +67,11 @@ def test_replacement_gets_only_its_destination_and_other_pods_keep_off():
         (NODES, ["n3", "n4"], ["n2", "n5"]),
     ],
 )
-def test_replacement_never_waits_for_a_node_that_is_not_offered_or_congested(offered, congested, passed):
-    assert Replica(*congested).passed(nodes=offered) == passed
+def test_replacement_never_waits_for_a_node_that_is_not_offered_or_overloaded(offered, overloaded, passed):
+    assert Replica(*overloaded).passed(nodes=offered) == passed
 
 
-def test_another_pod_takes_the_node_rather_than_wait_or_join_a_congested_one():
+def test_another_pod_takes_the_node_rather_than_wait_or_join_an_overloaded_one():
     assert Replica().passed("api-0", ["n3"]) == ["n3"]
     assert Replica("n2").passed("api-0", ["n2", "n3"]) == ["n3"]
     assert Replica().passed("api-0", unschedulable_since=1.0) == NODES

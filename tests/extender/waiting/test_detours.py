@@ -30,12 +30,12 @@ REFUSED = replace(NEW, unscheduled=f"Unschedulable: 100 {NOT_IN_SAMPLE}")
 
 
 class Replica:
-    """Knows 300 nodes, of which the first are congested, and confines a surge's replacement to some."""
+    """Knows 300 nodes, of which the first are overloaded, and confines a surge's replacement to some."""
 
-    def __init__(self, *confined_to, congested=0, **view):
+    def __init__(self, *confined_to, overloaded=0, **view):
         self.cache = PodAndNodeCache()
         self.tracker = DetourTracker(self.cache)
-        ratings = Ratings(below=dict.fromkeys([*NODES][:congested], 0.0))
+        ratings = Ratings(below=dict.fromkeys([*NODES][:overloaded], 0.0))
         self.view = replace(make_view(), nodes=NODES, confined_to=frozenset(confined_to), ratings=ratings, **view)
 
     def ask(self, pod=NEW, names=SAMPLE, now=0):
@@ -67,7 +67,7 @@ def test_pod_that_then_fits_nowhere_may_preempt_and_loses_its_nomination():
     assert replica.due(replace(nominated, unscheduled="full", unschedulable_since=1.0), now=2) == [None]
 
 
-def test_nominated_node_is_refused_once_it_is_congested():
+def test_nominated_node_is_refused_once_it_is_overloaded():
     replica = Replica("n200")
     replica.ask()
     replica.due(REFUSED)
@@ -94,16 +94,16 @@ def test_detour_ends_after_fifteen_seconds():
     assert [len(replica.ask(now=now).passed) for now in (0, 1, 2, 3, 14, 15)] == [0, 0, 0, 0, 0, 100]
 
 
-@pytest.mark.parametrize("poor", [{"congested": 100}, {"kept_room": SAMPLE}])
+@pytest.mark.parametrize("poor", [{"overloaded": 100}, {"kept_room": SAMPLE}])
 def test_three_poor_samples_are_skipped(poor):
     replica = Replica(**poor)
 
     assert [Reason.SAMPLE in replica.ask().refused for _ in range(4)] == [True, True, True, False]
 
 
-@pytest.mark.parametrize(("congested", "passed"), [(90, 10), (151, 50)])
-def test_max_refused_nodes_is_a_share_of_the_cluster(congested, passed):
-    assert len(Replica(congested=congested).ask().passed) == passed
+@pytest.mark.parametrize(("overloaded", "passed"), [(90, 10), (151, 50)])
+def test_max_refused_nodes_is_a_share_of_the_cluster(overloaded, passed):
+    assert len(Replica(overloaded=overloaded).ask().passed) == passed
 
 
 def test_no_detour_without_a_sample_or_a_need_or_after_a_preemption():
@@ -131,7 +131,7 @@ def test_nominated_node_passes_if_the_search_then_finds_no_other():
 
 
 def test_hundred_nodes_are_no_sample_from_a_scheduler_that_lately_offered_more():
-    replica = Replica(congested=100)
+    replica = Replica(overloaded=100)
     replica.ask(names=[*NODES])
 
     assert replica.ask() is None
@@ -145,9 +145,9 @@ def test_pod_is_nominated_to_a_node_that_the_default_sample_lacks():
     assert replica.due(REFUSED) == ["n200"]
 
 
-def test_default_sample_of_congested_nodes_is_skipped_unless_most_of_the_cluster_is_congested():
-    assert Replica(congested=144).ask(names=DEFAULT_SAMPLE).passed == []
-    assert len(Replica(congested=151).ask(names=DEFAULT_SAMPLE).passed) == 72
+def test_default_sample_of_overloaded_nodes_is_skipped_unless_most_of_the_cluster_is_overloaded():
+    assert Replica(overloaded=144).ask(names=DEFAULT_SAMPLE).passed == []
+    assert len(Replica(overloaded=151).ask(names=DEFAULT_SAMPLE).passed) == 72
 
 
 def test_pod_that_may_not_be_nominated_waits_for_a_sample_with_its_node():
@@ -282,10 +282,10 @@ def test_siblings_pause_after_two_preferred_nodes_were_rejected():
 
 
 def test_pod_with_an_unmet_preference_skips_a_poor_sample_only_with_a_nomination():
-    replica, pod = indexed(congested=100), preferring("no-such-node")
+    replica, pod = indexed(overloaded=100), preferring("no-such-node")
 
     assert (replica.ask(pod).passed, replica.due(pod)) == ([], ["n100"])
-    assert Reason.SAMPLE not in Replica(congested=100).ask(pod).refused
+    assert Reason.SAMPLE not in Replica(overloaded=100).ask(pod).refused
 
 
 @pytest.mark.parametrize(("called", "due"), [(True, [None]), (False, [])], ids=["active", "standby"])
@@ -298,9 +298,9 @@ def test_restarted_replica_takes_back_an_earlier_nomination(called, due):
     assert replica.due(replace(earlier, unscheduled="full", unschedulable_since=1.0)) == due
 
 
-@pytest.mark.parametrize(("congested", "passed"), [(0, ["n7"]), (10, [])])
-def test_restarted_replica_checks_a_node_that_was_nominated_earlier(congested, passed):
-    assert Replica(congested=congested).ask(replace(REFUSED, nominated_node="n7"), ["n7"]).passed == passed
+@pytest.mark.parametrize(("overloaded", "passed"), [(0, ["n7"]), (10, [])])
+def test_restarted_replica_checks_a_node_that_was_nominated_earlier(overloaded, passed):
+    assert Replica(overloaded=overloaded).ask(replace(REFUSED, nominated_node="n7"), ["n7"]).passed == passed
 
 
 def having(key):

@@ -145,7 +145,7 @@ def test_without_the_permission_nothing_is_tried(clock):
     assert (scene.memory.vetoes.can_wake, scene.nominations()) == (False, [])
 
 
-def test_the_fenced_right_to_nominate_is_not_relied_on(clock):
+def test_the_restricted_right_to_nominate_is_not_relied_on(clock):
     rights = rights_of(component("extender-nominate"), "bayplan-extender", namespace=NAMESPACE)
     scene = _Scene(clock, rights=rights)
     scene.node = "n1"

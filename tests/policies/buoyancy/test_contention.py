@@ -1,4 +1,4 @@
-"""Headroom, debounce and hysteresis, oversubscribed nodes, and corrections for departed pods."""
+"""Headroom, debounce and hysteresis, saturated nodes, and corrections for departed pods."""
 
 import math
 from dataclasses import replace
@@ -31,47 +31,47 @@ from tests.policies.buoyancy.histories import NOW, make_grid, make_history, make
 THREE = Trigger(below=0.0, clear_above=0.05, needed=3)
 
 
-def test_a_node_is_oversubscribed_after_the_whole_debounce() -> None:
+def test_a_node_is_saturated_after_the_whole_debounce() -> None:
     found = detect_contention(make_saturation({"cpu": {"hot": [1.1, 1.1, 1.1], "new": [0.5, 1.1, 1.1]}}), THREE)
 
-    assert found.oversubscribed == ("hot",)
+    assert found.saturated == ("hot",)
     assert found.hot == ("hot", "new")
-    assert found.troubled == {"hot"}
+    assert found.recovering == {"hot"}
 
 
-def test_a_node_that_has_cooled_a_little_is_in_trouble_but_not_oversubscribed() -> None:
+def test_a_node_that_has_cooled_a_little_is_in_trouble_but_not_saturated() -> None:
     found = detect_contention(make_saturation({"cpu": {"n": [1.1, 1.1, 1.1, 0.97]}}), THREE)
 
-    assert found.oversubscribed == ()
-    assert found.troubled == {"n"}
+    assert found.saturated == ()
+    assert found.recovering == {"n"}
 
 
 def test_resources_that_take_turns_do_not_add_up_to_one_trouble() -> None:
     found = detect_contention(make_saturation({"cpu": {"n": [1.2, 0.5, 1.2]}, "llc": {"n": [0.5, 1.2, 0.5]}}), THREE)
 
     assert found.hot == ("n",)
-    assert found.oversubscribed == ()
+    assert found.saturated == ()
 
 
 def test_a_resource_contested_only_now_is_not_the_one_that_has_been_in_trouble() -> None:
     found = detect_contention(make_saturation({"cpu": {"n": [1.1, 1.1, 1.1]}, "llc": {"n": [0.5, 0.5, 1.3]}}), THREE)
 
     assert found.contested_on("n") == "llc"
-    assert found.oversubscribed == ()
-    assert found.troubled == {"n"}
+    assert found.saturated == ()
+    assert found.recovering == {"n"}
 
 
 def test_two_resources_in_lasting_trouble_may_take_turns_in_being_the_most_contested() -> None:
     found = detect_contention(make_saturation({"cpu": {"n": [1.1, 1.2, 1.1]}, "llc": {"n": [1.2, 1.1, 1.2]}}), THREE)
 
-    assert found.oversubscribed == ("n",)
+    assert found.saturated == ("n",)
 
 
 @pytest.mark.parametrize("grid", [{"verified": False}, {"stale": ("n",)}], ids=["unverified", "stale"])
 def test_nothing_rests_on_values_that_are_not_fresh_and_verified(grid: dict[str, object]) -> None:
     found = detect_contention(make_saturation({"cpu": {"n": [1.5, 1.5, 1.5, 1.5]}}, **grid), THREE)
 
-    assert found.oversubscribed == ()
+    assert found.saturated == ()
     assert found.headroom_of("n") is None
     assert found.contested_on("n") is None
     assert found.scores_on("n") == {}
@@ -94,11 +94,11 @@ def test_sample_times_are_known_where_ages_are() -> None:
     assert found.sampled_at("m", "cpu") is None
 
 
-def test_without_resources_nobody_is_oversubscribed() -> None:
+def test_without_resources_nobody_is_saturated() -> None:
     found = detect_contention(compute_saturation(make_history({}, columns=3), make_signals(), nodes=("n",)), THREE)
 
-    assert found.oversubscribed == ()
-    assert found.troubled == frozenset()
+    assert found.saturated == ()
+    assert found.recovering == frozenset()
     assert math.isnan(found.headroom[0])
     assert np.shape(found.trouble) == (0, 1)
 
@@ -108,7 +108,7 @@ def test_a_lower_bound_is_no_score_to_evict_by() -> None:
 
     found = detect_contention(compute_saturation(history, make_signals("cpu", pressure="p"), nodes=("n",)), THREE)
 
-    assert found.oversubscribed == ()
+    assert found.saturated == ()
     assert found.headroom_of("n") is None
 
 

@@ -7,17 +7,17 @@ from typing import Any
 
 import pytest
 
-from policies.buoyancy.departed_load import departed_loads, possible_departures, read_ledger, split_by_grace
+from policies.buoyancy.departed_load import departed_loads, possible_departures, read_records, split_by_grace
 from policies.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, RecordState, as_evidence
 from policies.values.pods import PREFER_NO_EVICTION, Phase, Pod
 from policies.values.signals import Traces
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.buoyancy.histories import NOW, STEP, Series, make_grid, make_times
-from tests.policies.rules.worlds import Given, make_policy, make_record, make_slo, rails, steady, victims
+from tests.policies.rules.worlds import Given, checks, make_policy, make_record, make_slo, steady, victims
 
 
 def test_a_pods_scores_come_back_out_of_its_record() -> None:
@@ -32,7 +32,7 @@ WEB = WorkloadRef("Deployment", "default", "web")
 
 @pytest.mark.parametrize("state", [RecordState.INTENT, RecordState.ACCEPTED, RecordState.UNKNOWN])
 def test_what_may_have_happened_is_believed(state: RecordState) -> None:
-    found = read_ledger([make_record(state=state, evidence={"pod.cpu": 0.2, "grace": 0.0})], make_cluster())
+    found = read_records([make_record(state=state, evidence={"pod.cpu": 0.2, "grace": 0.0})], make_cluster())
 
     assert [(one.node, one.at, one.scores) for one in found.departures] == [("n1", NOW - 60, {"cpu": 0.2})]
 
@@ -45,14 +45,14 @@ def test_what_may_have_happened_is_believed(state: RecordState) -> None:
 def test_a_pod_that_is_gone_left_at_the_end_of_its_grace_at_the_latest(
     evidence: dict[str, float], left_at: float
 ) -> None:
-    found = read_ledger([make_record(evidence=evidence)], make_cluster())
+    found = read_records([make_record(evidence=evidence)], make_cluster())
 
     assert found.departures[0].at == left_at
 
 
 @pytest.mark.parametrize("state", [RecordState.REFUSED, RecordState.OBSERVED])
 def test_what_did_not_happen_is_not(state: RecordState) -> None:
-    found = read_ledger([make_record(state=state, workload=WEB)], make_cluster())
+    found = read_records([make_record(state=state, workload=WEB)], make_cluster())
 
     assert (found.departures, found.last_by_node, found.last_by_workload) == ((), {}, {})
 
@@ -60,7 +60,7 @@ def test_what_did_not_happen_is_not(state: RecordState) -> None:
 def test_the_last_eviction_of_each_node_and_workload_is_kept() -> None:
     records = [make_record("a", ago=90, workload=WEB), make_record("b", ago=30), make_record("c", ago=60, workload=WEB)]
 
-    found = read_ledger(records, make_cluster())
+    found = read_records(records, make_cluster())
 
     assert found.last_by_node == {"n1": NOW - 30}
     assert found.last_by_workload == {WEB: NOW - 60}
@@ -76,7 +76,7 @@ def test_the_last_eviction_of_each_node_and_workload_is_kept() -> None:
     ids=["ending", "ended", "running on"],
 )
 def test_a_pod_that_is_still_ending_has_not_left_yet(pod: Pod, left_at: float) -> None:
-    found = read_ledger([make_record("gone")], make_cluster(pods=[pod]))
+    found = read_records([make_record("gone")], make_cluster(pods=[pod]))
 
     assert found.departures[0].at == left_at
     assert found.last_by_node == {"n1": NOW - 60}
@@ -105,11 +105,11 @@ def judged(traces: Traces | None, *, others: Any = (), **given: Any) -> SignalAn
 
 
 def test_nobody_goes_for_a_pod_that_ended_before_the_debounce_was_over() -> None:
-    assert victims(overloaded_nodes.propose(judged(Traces()))) == [["web"]]
+    assert victims(saturated_nodes.propose(judged(Traces()))) == [["web"]]
 
     world = judged(make_traces({GONE: FADING}, batch="n1"))
 
-    assert overloaded_nodes.propose(world) == ()
+    assert saturated_nodes.propose(world) == ()
     assert world.contention.headroom_of("n1") == pytest.approx(0.2)
 
 
@@ -118,14 +118,14 @@ def test_pods_that_come_and_go_with_little_keep_nobody_on_a_hot_node() -> None:
 
     world = judged(make_traces(few, **{f"job-{number}": "n1" for number in range(3)}))
 
-    assert victims(overloaded_nodes.propose(world)) == [["web"]]
+    assert victims(saturated_nodes.propose(world)) == [["web"]]
 
 
 @pytest.mark.parametrize("way_out", [{"terminating": True}, {"phase": "Succeeded"}, {"phase": "Failed"}])
 def test_a_pod_on_its_way_out_is_where_the_cluster_says(way_out: dict[str, Any]) -> None:
     leaving = make_pod("batch", node="n1", bound_at=NOW - 9000, **way_out)
 
-    assert overloaded_nodes.propose(judged(make_traces({GONE: FADING}), others=[leaving])) == ()
+    assert saturated_nodes.propose(judged(make_traces({GONE: FADING}), others=[leaving])) == ()
 
 
 def test_a_name_that_came_back_elsewhere_left_its_load_behind() -> None:
@@ -133,7 +133,7 @@ def test_a_name_that_came_back_elsewhere_left_its_load_behind() -> None:
 
     world = judged(make_traces({GONE: [1.6, 1.6, 1.6, 1.6]}, batch="n1 n2"), others=[again])
 
-    assert overloaded_nodes.propose(world) == ()
+    assert saturated_nodes.propose(world) == ()
     assert world.contention.headroom_of("n2") == pytest.approx(0.9)
 
 
@@ -141,7 +141,7 @@ def test_a_name_that_came_back_elsewhere_left_its_load_behind() -> None:
 def test_a_name_that_is_on_its_node_is_taken_off_nowhere(ago: float) -> None:
     there = make_pod("batch", node="n1", bound_at=NOW - ago)
 
-    assert victims(overloaded_nodes.propose(judged(make_traces({GONE: FADING}, batch="n1"), others=[there]))) == [
+    assert victims(saturated_nodes.propose(judged(make_traces({GONE: FADING}, batch="n1"), others=[there]))) == [
         ["web"]
     ]
 
@@ -163,13 +163,13 @@ def test_an_evicted_pod_is_taken_off_once_by_the_larger_of_record_and_samples(re
 def test_a_series_that_outlives_an_evicted_pod_hides_no_overload(use: Series, proposed: list[list[str]]) -> None:
     records = [make_record("batch", ago=120.0, evidence={"pod.cpu": 0.4, "grace": 0.0})]
 
-    assert victims(overloaded_nodes.propose(judged(make_traces({GONE: use}, batch="n1"), records=records))) == proposed
+    assert victims(saturated_nodes.propose(judged(make_traces({GONE: use}, batch="n1"), records=records))) == proposed
 
 
 def test_what_cannot_be_traced_is_not_known() -> None:
     world = judged(None)
 
-    assert overloaded_nodes.propose(world) == ()
+    assert saturated_nodes.propose(world) == ()
     assert world.contention.headroom_of("n1") is None
 
 
@@ -183,7 +183,7 @@ def test_a_breach_beside_a_neighbour_that_is_gone_is_no_reason_to_move() -> None
 
     assert victims(soft_slo.propose(seen)) == [["web"]]
     assert soft_slo.propose(without_departed_load(seen, given.history(), {"cpu": left})) == ()
-    assert rails(soft_slo.propose(without_departed_load(seen, given.history(), {"cpu": None}))) == ["unknown-headroom"]
+    assert checks(soft_slo.propose(without_departed_load(seen, given.history(), {"cpu": None}))) == ["unknown-headroom"]
 
 
 def test_whose_samples_tell_of_load_that_is_gone() -> None:
@@ -223,7 +223,7 @@ def test_a_node_waits_for_a_pod_only_near_the_ends_of_its_grace(grace, ago, subt
     pod = make_pod("gone", terminating=True, grace_seconds=grace, grace_ends_at=NOW - ago + grace)
     record = make_record("gone", evidence={"pod.cpu": 0.2, "pod.memory": 0.3})
 
-    found = read_ledger([record], make_cluster(pods=[pod]))
+    found = read_records([record], make_cluster(pods=[pod]))
 
     assert [one.scores for one in found.departures] == subtracted
 

@@ -15,7 +15,7 @@ SHARES = st.floats(0, 2)
 
 
 def make_move(**changes: Any) -> MoveScores:
-    """Return the move of a quarter of an oversubscribed node to an equal one that is half used."""
+    """Return the move of a quarter of a saturated node to an equal one that is half used."""
     defaults: dict[str, Any] = {
         "source": {"cpu": 1.1},
         "destination": {"cpu": 0.5},

@@ -10,7 +10,7 @@ from policies.buoyancy.contention import Trigger, detect_contention
 from policies.buoyancy.move_effects import MoveScores, move_effect
 from policies.buoyancy.node_scores import NodeSlacks, neutral_score, score_nodes
 from policies.buoyancy.saturation import Anchors, compute_saturation, gated, normalise
-from policies.slo.slack import IndicatorSamples, SoftLimit, average_slack, evaluate_soft_limit, slacks_of
+from policies.objectives.slack import IndicatorSamples, SoftLimit, average_slack, evaluate_soft_limit, slacks_of
 from policies.values.signals import Confidence
 from tests.policies.buoyancy.histories import STEP, make_grid, make_history, make_saturation, make_signals, make_times
 from tests.policies.buoyancy.rows import (
@@ -103,7 +103,7 @@ def test_node_descheduling(row: NodeRow) -> None:
         compute_saturation(make_history(grids), make_signals("cpu", "llc", "mbw"), nodes=("n",)), AT_ONCE
     )
 
-    assert contention.oversubscribed == (() if row.contested is None else ("n",))
+    assert contention.saturated == (() if row.contested is None else ("n",))
     if row.contested is not None:
         assert contention.contested_on("n") == row.contested
 
@@ -126,7 +126,7 @@ def test_n13_adds_pressure_above_the_gate() -> None:
 
     assert score.tolist() == close([1.15])
     assert contention.headroom_of("n") == close(-0.15)
-    assert contention.oversubscribed == ("n",)
+    assert contention.saturated == ("n",)
 
 
 @pytest.mark.parametrize("row", named(MOVES))

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.benefit import MeasuredUse, describe_benefit, describe_effect, judge_moves, unjudged, verdict_of
-from policies.eviction.rails import history
+from policies.eviction.checks import history
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict
 from policies.values.resources import Resources
 from tests.builders import NOW, make_cluster, make_node, make_pod

@@ -150,7 +150,7 @@ def test_victim_that_is_gone_is_not_evicted() -> None:
     assert str(recheck(_victim(), situation, STANDINGS, HOT)) == "gone: default/web-0 is gone"
 
 
-def test_rails_are_asked_of_the_pod_as_it_is_now() -> None:
+def test_checks_are_asked_of_the_pod_as_it_is_now() -> None:
     web = make_replicas()
     situation = make_situation(make_cluster(NODES, (replace(web[0], terminating=True), *web[1:])))
 
@@ -177,10 +177,10 @@ def test_source_is_never_confirmed_as_destination() -> None:
     refusal = recheck(_victim(destination="n1"), situation, STANDINGS, ())
 
     assert refusal is not None
-    assert refusal.rail == "no-destination"
+    assert refusal.check == "no-destination"
 
 
-def test_policy_without_destinations_asks_the_rails_only() -> None:
+def test_policy_without_destinations_asks_the_checks_only() -> None:
     situation = make_situation(make_cluster(NODES, make_replicas()), policy=make_policy(destination="off"))
     paused = make_situation(make_cluster(NODES, make_replicas()), policy=make_policy(destination="off", paused=True))
 
@@ -224,7 +224,7 @@ def test_a_victim_stays_if_the_signals_were_lost_since_the_decision():
         make_situation(make_cluster(NODES, make_replicas())), samples=Samples(failure="no node is measured")
     )
 
-    assert recheck(_victim(), situation, {}, ()).rail == "unknown-load"
+    assert recheck(_victim(), situation, {}, ()).check == "unknown-load"
 
 
 @pytest.mark.parametrize(("namespace", "listed"), [("shop", True), ("other", False)])

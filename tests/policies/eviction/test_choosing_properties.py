@@ -8,9 +8,9 @@ from hypothesis import Phase as HypothesisPhase
 from hypothesis import find, given, settings
 from hypothesis import strategies as st
 
+from policies.eviction.checks.order import SAFETY_CHECKS, first_refusal
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import RAILS, first_refusal
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.model.eviction import Limit
@@ -105,30 +105,30 @@ Cycle = tuple[EvictionContext, list[Proposal], dict[str, NodeStanding], frozense
 
 @pytest.mark.slow
 @given(cycle=cycles())
-def test_no_victim_is_anybody_whom_a_rail_refuses(cycle: Cycle) -> None:
-    situation, proposals, standings, troubled = cycle
+def test_no_victim_is_anybody_whom_a_check_refuses(cycle: Cycle) -> None:
+    situation, proposals, standings, recovering = cycle
     proposed = frozenset(candidate.pod.uid for proposal in proposals for candidate in proposal.candidates)
 
-    outcomes = choose(proposals, situation, standings, troubled)
+    outcomes = choose(proposals, situation, standings, recovering)
 
     now = replace(situation, proposed=proposed)
     for outcome in outcomes:
         if outcome.victim is not None:
-            assert [rail.name for rail in RAILS if rail.check(outcome.victim.candidate, now) is not None] == []
+            assert [check.name for check in SAFETY_CHECKS if check.run(outcome.victim.candidate, now) is not None] == []
             now = now.plus(outcome.victim)
 
 
 @given(cycle=cycles())
 def test_every_victim_has_a_feasible_measured_destination_that_is_not_its_source(cycle: Cycle) -> None:
-    situation, proposals, standings, troubled = cycle
+    situation, proposals, standings, recovering = cycle
 
-    for outcome in choose(proposals, situation, standings, troubled):
+    for outcome in choose(proposals, situation, standings, recovering):
         if outcome.victim is None:
             continue
         candidate, node = outcome.victim.candidate, outcome.victim.destination
         assert node is not None
         assert node != candidate.node
-        assert node not in troubled
+        assert node not in recovering
         assert standings[node].confidence is Confidence.FULL
         assert standings[node].refusable
         assert why_infeasible(candidate.pod, node, Occupancy(ClusterIndex(situation.cluster, ()))) is None
@@ -154,9 +154,9 @@ def test_moves_of_one_cycle_together_fit_by_requests(cycle: Cycle) -> None:
 @pytest.mark.slow
 @given(cycle=cycles())
 def test_every_candidate_is_answered_once(cycle: Cycle) -> None:
-    situation, proposals, standings, troubled = cycle
+    situation, proposals, standings, recovering = cycle
 
-    outcomes = choose(proposals, situation, standings, troubled)
+    outcomes = choose(proposals, situation, standings, recovering)
 
     assert [outcome.proposal for outcome in outcomes] == proposals
     for outcome in outcomes:
@@ -203,12 +203,12 @@ def test_a_pod_less_never_makes_room_scarcer(cluster: Cluster, data: st.DataObje
 
 @pytest.mark.slow
 @given(cluster=strategies.clusters(), policy=strategies.policies(), observing=st.booleans())
-def test_no_rail_breaks_on_whatever_the_api_can_show(cluster: Cluster, *, policy: Policy, observing: bool) -> None:
+def test_no_check_breaks_on_whatever_the_api_can_show(cluster: Cluster, *, policy: Policy, observing: bool) -> None:
     situation = EvictionContext(cluster=cluster, policy=policy, observing=observing)
 
     for pod in cluster.pods.values():
         candidate = Candidate(pod=pod, node=pod.node or "", rule="buoyancy", reason="hot")
-        refusals = [refusal for rail in RAILS if (refusal := rail.check(candidate, situation)) is not None]
+        refusals = [refusal for check in SAFETY_CHECKS if (refusal := check.run(candidate, situation)) is not None]
 
         assert first_refusal(candidate, situation) == (refusals[0] if refusals else None)
         assert all(refusal.message for refusal in refusals)
@@ -228,6 +228,6 @@ def test_the_cycles_drawn_here_do_have_victims() -> None:
 
 
 def _victims(cycle: Cycle) -> list[Victim]:
-    situation, proposals, standings, troubled = cycle
-    outcomes = choose(proposals, situation, standings, troubled)
+    situation, proposals, standings, recovering = cycle
+    outcomes = choose(proposals, situation, standings, recovering)
     return [outcome.victim for outcome in outcomes if outcome.victim is not None]

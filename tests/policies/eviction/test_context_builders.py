@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
+from policies.eviction.checks.order import first_refusal
+from policies.eviction.checks.surge import ask_for_obstacle
 from policies.eviction.context import live_context
 from policies.eviction.known_load import KnownLoad
-from policies.eviction.rails.order import first_refusal
-from policies.eviction.rails.surge import ask_for_obstacle
 from policies.values.controls import Controls
 from tests.policies.situations import make_calm_cluster, make_candidate, make_policy
 
@@ -41,7 +41,7 @@ def test_services_name_every_input():
 @pytest.mark.parametrize("unread", ["controls", "records"])
 def test_an_input_that_was_not_read_refuses_the_eviction(unread):
     assert first_refusal(make_candidate(), build()) is None
-    assert first_refusal(make_candidate(), build(**{unread: None})).rail == "unreadable"
+    assert first_refusal(make_candidate(), build(**{unread: None})).check == "unreadable"
 
 
 def test_no_pod_surges_unless_its_surroundings_were_read():

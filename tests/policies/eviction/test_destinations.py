@@ -35,13 +35,13 @@ def _search(
     candidate: Candidate | None = None,
     nodes: list[Node] | None = None,
     pods: tuple[Pod, ...] = (),
-    troubled: tuple[str, ...] = ("n1",),
+    recovering: tuple[str, ...] = ("n1",),
     **situation: Any,
 ) -> DestinationSearch:
     candidate = make_candidate() if candidate is None else candidate
     nodes = [make_node(name) for name in standings] if nodes is None else nodes
     cluster = make_cluster(nodes, [candidate.pod, *pods, *residents(*(node.name for node in nodes))])
-    return destinations(candidate, make_situation(cluster, **situation), standings=standings, troubled=troubled)
+    return destinations(candidate, make_situation(cluster, **situation), standings=standings, recovering=recovering)
 
 
 def _names(found: DestinationSearch) -> list[str]:
@@ -63,7 +63,7 @@ def test_most_headroom_afterwards_comes_first_and_the_source_never() -> None:
 
 
 def test_fc_013_source_with_the_most_room_is_not_in_the_set() -> None:
-    found = _search(make_standings(n1=0.4, n2=3.9), troubled=())
+    found = _search(make_standings(n1=0.4, n2=3.9), recovering=())
 
     assert _names(found) == []
 
@@ -107,7 +107,7 @@ def test_source_that_is_not_measured_gives_nobody_away() -> None:
 
 
 def test_node_in_trouble_is_no_destination_whatever_it_measures_now() -> None:
-    found = _search(make_standings(n1=4.6, n2=1.0), troubled=("n1", "n2"))
+    found = _search(make_standings(n1=4.6, n2=1.0), recovering=("n1", "n2"))
 
     assert "1 in trouble" in _message(found)
 
@@ -213,8 +213,8 @@ def test_planned_moves_add_their_load() -> None:
     victims = (Victim(candidate=other, destination="n2"),)
     standings = make_standings(n1=4.6, n2=1.0, n3=4.2)
 
-    before = _search(standings, pods=(other.pod,), troubled=("n1", "n3"))
-    afterwards = _search(standings, pods=(other.pod,), victims=victims, troubled=("n1", "n3"))
+    before = _search(standings, pods=(other.pod,), recovering=("n1", "n3"))
+    afterwards = _search(standings, pods=(other.pod,), victims=victims, recovering=("n1", "n3"))
 
     assert _names(before) == ["n2"]
     assert "1 too busy (threshold 90%); load after the move: n2 95%" in _message(afterwards)

@@ -8,7 +8,7 @@ from policies.values.evictions import Refusal
 
 
 @pytest.mark.parametrize(
-    ("rails", "served", "stands"),
+    ("checks", "served", "stands"),
     [
         ([], [], False),
         (["no-extender"], [], True),
@@ -16,7 +16,7 @@ from policies.values.evictions import Refusal
         (["no-extender", "unusable-nodes"], ["other"], True),
     ],
 )
-def test_missing_extender_stops_plans_only_if_no_scheduler_is_served(rails, served, stands):
-    controls = Controls(lasting_stops=tuple(Refusal(rail, "") for rail in rails), schedulers=frozenset(served))
+def test_missing_extender_stops_plans_only_if_no_scheduler_is_served(checks, served, stands):
+    controls = Controls(lasting_stops=tuple(Refusal(check, "") for check in checks), schedulers=frozenset(served))
 
     assert (find_standstill(controls) is not None) is stands

@@ -87,7 +87,7 @@ def test_veto_on_the_placeholder_stops_an_eviction_that_was_decided():
 
     assert outcome.victim.candidate.evidence["destination.preemptsUpTo"] == -10
     assert recheck(outcome.victim, situation(web), STANDINGS, {"n1"}) is None
-    assert recheck(outcome.victim, situation(web, VETOED), STANDINGS, {"n1"}).rail == "no-destination"
+    assert recheck(outcome.victim, situation(web, VETOED), STANDINGS, {"n1"}).check == "no-destination"
 
 
 def test_pod_cannot_take_the_room_of_a_placeholder_of_its_own_priority():

@@ -4,7 +4,7 @@ import weakref
 
 import pytest
 
-from policies.eviction.rails.limits import check_limits
+from policies.eviction.checks.limits import check_limits
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.model.eviction import Limit
 from policies.model.rules.base import RuleScope

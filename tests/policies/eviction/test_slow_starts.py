@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.ledger.verifying import verify
-from policies.eviction.rails import failure_scope, surge_history
-from policies.eviction.rails.failed_starts import LandingTimes, overdue_records
-from policies.eviction.rails.history import is_in_flight, starting_siblings
-from policies.eviction.rails.two_copies import Copies, check_copies
+from descheduler.records.verifying import verify
+from policies.eviction.checks import failure_scope, surge_history
+from policies.eviction.checks.failed_starts import LandingTimes, overdue_records
+from policies.eviction.checks.history import is_in_flight, starting_siblings
+from policies.eviction.checks.two_copies import Copies, check_copies
 from policies.eviction.slow_starts import time_to_start
 from policies.surge.state_machine import after_refusal, begin, cause_of_ending, next_step
 from policies.values.cluster import WorkloadRef
@@ -179,13 +179,13 @@ def test_only_a_plan_for_a_pending_pod_waits_for_a_slow_start(purpose, wait_for_
 
 
 @pytest.mark.parametrize(
-    ("unheld", "keeper", "begins"), [(True, True, False), (True, False, True), (False, True, True)]
+    ("unreserved", "keeper", "begins"), [(True, True, False), (True, False, True), (False, True, True)]
 )
-def test_a_plan_whose_room_a_keeper_holds_does_not_wait_for_a_slow_start(unheld, keeper, begins):
+def test_a_plan_whose_room_a_keeper_holds_does_not_wait_for_a_slow_start(unreserved, keeper, begins):
     context = state(old=took(900) | {"detached": None, "start_allowance": ALLOWED}, new=None).context
     plan = context.policy.plan.model_copy(update={"wait_for_slow_pods": 600, "keeper": keeper})
     policy = context.policy.model_copy(update={"plan": plan})
-    context = replace(context, policy=policy, section="plan.eviction", purpose=RULE, unheld=unheld)
+    context = replace(context, policy=policy, section="plan.eviction", purpose=RULE, unreserved=unreserved)
     candidate = Candidate(pod=context.cluster.pods["uid-old"], node="n1", rule="", reason="")
 
     assert (check_copies(candidate, context, waived=~Copies.TOO_SLOW_FOR_PLAN) is None) is begins

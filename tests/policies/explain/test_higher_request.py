@@ -10,7 +10,7 @@ from policies.values.resources import ContainerRequests, RequestParts
 from policies.values.signals import Traces
 from tests.builders import make_node, make_pod, make_resources
 from tests.policies.buoyancy.histories import make_grid, make_times
-from tests.policies.rules.slo.looks import POLICY
+from tests.policies.rules.objectives.looks import POLICY
 from tests.policies.rules.worlds import Given, steady
 
 MEMORY = 2**26

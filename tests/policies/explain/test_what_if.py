@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from policies.eviction.checks.order import SAFETY_CHECKS, SafetyCheck
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import RAILS, Rail
 from policies.explain import evaluation
 from policies.explain.evaluation import EvictionCase, judge_eviction
 from policies.explain.what_if import nearest_changes
@@ -41,9 +41,9 @@ def leaves(case):
 
 
 @pytest.mark.slow
-def test_every_rail_is_named_and_a_combination_lifts_them_all():
+def test_every_check_is_named_and_a_combination_lifts_them_all():
     case = make_case(replicas=1, annotations=VETOES, ready_since=NOW - 100)
-    assert [one.rail for one in judge_eviction(case, UID).refusals] == ["veto", "ready-floor", "min-age"]
+    assert [one.check for one in judge_eviction(case, UID).refusals] == ["veto", "ready-floor", "min-age"]
     found = leaves(case)
     assert found["eviction.minReadyReplicas is 0"] == ("min-age", "veto")
     assert found["eviction.minPodAge is 100s"] == ("ready-floor", "veto")
@@ -64,7 +64,7 @@ def test_an_evictable_pod_is_told_what_would_keep_it():
 
 def test_a_rule_that_declines_says_why():
     case = make_case(load=0.5, slack=-1)
-    assert [one.refusal.rail for one in judge_eviction(case, UID).declined] == ["not-a-placement-problem"]
+    assert [one.refusal.check for one in judge_eviction(case, UID).declined] == ["not-a-placement-problem"]
     assert leaves(case)["eviction.onlyIfNodeBelow is 0.51"] == ()
 
 
@@ -79,9 +79,9 @@ def test_a_failed_replacement_is_lifted_by_a_new_pod_and_not_by_time():
     assert leaves(case) == {"a new pod of Deployment default/web is Ready": ()}
 
 
-def test_the_effect_on_a_rail_that_it_has_never_heard_of_is_found(monkeypatch):
-    night = Rail("night", lambda _, context: Refusal("night", "") if context.now < NOW + 77 else None, "")
-    monkeypatch.setattr(evaluation, "rails_for", lambda _: (*RAILS, night))
+def test_the_effect_on_a_check_that_it_has_never_heard_of_is_found(monkeypatch):
+    night = SafetyCheck("night", lambda _, context: Refusal("night", "") if context.now < NOW + 77 else None, "")
+    monkeypatch.setattr(evaluation, "checks_for", lambda _: (*SAFETY_CHECKS, night))
     assert leaves(make_case()) == {"77s pass": ()}
 
 

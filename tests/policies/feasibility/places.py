@@ -44,4 +44,4 @@ def closed(pod: Pod, occupancy: Occupancy) -> dict[str, str]:
     """Return each node that cannot take the pod, with the predicate and its reason in words."""
     answers = {name: why_infeasible(pod, name, occupancy) for name in occupancy.rows.row}
     words = {name: refusal for name, refusal in answers.items() if refusal is not None}
-    return {name: f"{refusal.rail}: {refusal.message.partition(': ')[2]}" for name, refusal in words.items()}
+    return {name: f"{refusal.check}: {refusal.message.partition(': ')[2]}" for name, refusal in words.items()}

@@ -186,7 +186,7 @@ def test_no_room_is_made_for_a_pod_whose_claim_cannot_be_created():
 def test_consolidation_knows_that_it_cannot_move_a_pod_with_counted_devices():
     (pod,) = cluster_of(raw_slice("n1"), *old(asking(1), 0)).pods.values()
 
-    assert ImmovablePods(V2, own_namespace="own").rail_of(pod) == "device-claims"
+    assert ImmovablePods(V2, own_namespace="own").check_of(pod) == "device-claims"
 
 
 def requesting(count, node=None, *, status=None):

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from policies.eviction.rails.order import first_plan_refusal, under_plan
+from policies.eviction.checks.order import first_plan_refusal, under_plan
 from policies.model.eviction import Limit
 from policies.plans.lifecycle import failed_plan_cool_downs, orphaned_plan_outcome
 from policies.plans.progress import deadline, progress

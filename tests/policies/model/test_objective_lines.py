@@ -7,12 +7,12 @@ import yaml
 from policies.buoyancy.contention import Trigger
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
-from policies.model.objectives import parse_goal
-from policies.slo.latency_objectives import find_goals
-from policies.slo.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit
+from policies.model.objectives import parse_objective
+from policies.objectives.latency_objectives import find_objectives
+from policies.objectives.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit
 from policies.values.pods import LATENCY
 from tests.builders import NOW, make_cluster, make_pod, make_workload
-from tests.goals import LINE, policy_with
+from tests.latency_objectives import LINE, policy_with
 from tests.recordings import SLO
 
 ISTIO = "histogram_quantile(0.99, rate(istio_request_duration_milliseconds_bucket[$rateWindow]))"
@@ -22,7 +22,7 @@ ISTIO = "histogram_quantile(0.99, rate(istio_request_duration_milliseconds_bucke
     "line", ["p99<250ms", " P99 ≤ 250 MS\n", "p99: .25s", "'p(99) =< 0.25 seconds'", "99% under 250ms", "p99 250ms"]
 )
 def test_spellings(line):
-    assert str(parse_goal(line)) == LINE
+    assert str(parse_objective(line)) == LINE
 
 
 @pytest.mark.parametrize(
@@ -42,7 +42,7 @@ def test_spellings(line):
 )
 def test_what_is_no_objective(line):
     with pytest.raises(ValueError, match=r"^expected .*, got .{2,62}$"):
-        parse_goal(line)
+        parse_objective(line)
 
 
 def test_a_histogram_needs_a_unit_that_its_name_does_not_tell():
@@ -58,9 +58,9 @@ def test_the_policy_comes_first_then_the_workload_then_the_newest_pod(in_policy,
     pods = [make_pod(f"web-{at}", created_at=NOW + at, annotations={LATENCY: f"p99 < {at}s"}) for at in (2, 1)]
     cluster = make_cluster([], pods, [make_workload(annotations=on_workload)])
 
-    (found,) = find_goals(cluster, policy_with(objectives={"latency": in_policy})).values()
+    (found,) = find_objectives(cluster, policy_with(objectives={"latency": in_policy})).values()
 
-    assert (found.goal.at_most, len(found.pods), found.problem) == (seconds, 2, "")
+    assert (found.latency.at_most, len(found.pods), found.problem) == (seconds, 2, "")
 
 
 @pytest.mark.parametrize(
@@ -128,4 +128,4 @@ def test_a_miss_lasts_only_in_two_windows(samples, evicted_at, lasts):
 
 def test_a_document_pasted_into_the_annotation_is_not_searched():
     with pytest.raises(ValueError, match=r"got 240,000 characters$"):
-        parse_goal("a://" * 60_000)
+        parse_objective("a://" * 60_000)

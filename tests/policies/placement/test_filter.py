@@ -70,7 +70,7 @@ def _filter(pod: Pod, force: PlanInForce = FORCE, *, held: bool = False, **chang
     return decide_filter(pod, NAMES, make_view(*standings, plan=sight, **changes))
 
 
-def test_a_planned_pod_gets_its_node_although_that_is_congested_and_its_workload_was_evicted_there() -> None:
+def test_a_planned_pod_gets_its_node_although_that_is_overloaded_and_its_workload_was_evicted_there() -> None:
     decision = _filter(pending("a"), steered={"n1": 1.0})
 
     assert decision.passed == ["n1"]
@@ -158,7 +158,7 @@ def test_without_a_plan_nothing_of_it_is_asked() -> None:
 POD = make_pod(node=None)
 
 
-def test_congested_nodes_are_refused() -> None:
+def test_overloaded_nodes_are_refused() -> None:
     view = make_view(make_standing("n1", 0.05), make_standing("n2", 0.5))
 
     decision = decide_filter(POD, ["n1", "n2"], view)
@@ -302,16 +302,16 @@ def test_the_order_of_the_names_decides_nothing(
 
 
 @given(fleet=fleets(), names=requests(), share=st.floats(0, 1))
-def test_no_more_than_the_share_is_refused_for_buoyancy_and_only_measured_congested_nodes(
+def test_no_more_than_the_share_is_refused_for_buoyancy_and_only_measured_overloaded_nodes(
     fleet: list[NodeStanding], names: list[str], share: float
 ) -> None:
     view = make_view(*fleet, max_refused_nodes=share)
-    congested = {s.node for s in fleet if s.refusable and s.filter_buoyancy is not None and s.filter_buoyancy < 0.1}
+    overloaded = {s.node for s in fleet if s.refusable and s.filter_buoyancy is not None and s.filter_buoyancy < 0.1}
 
     refused = decide_filter(POD, names, view).refused.get(Reason.BUOYANCY, [])
 
     assert len(refused) <= share * len(names) + 1e-6
-    assert set(refused) <= congested
+    assert set(refused) <= overloaded
 
 
 @pytest.mark.parametrize(("granted", "passed"), [(True, ["bronze"]), (False, ["other"])])

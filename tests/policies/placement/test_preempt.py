@@ -31,7 +31,7 @@ def make_option(
     return PreemptionOption(node, priorities, violations, lambda: sight)
 
 
-def test_a_node_that_stays_congested_without_its_victims_is_dropped() -> None:
+def test_a_node_that_stays_overloaded_without_its_victims_is_dropped() -> None:
     decision = decide_preempt(POD, [make_option("n1", 1, use=0.1, buoyancy=-0.05)], make_view())
 
     assert decision.kept == ()
@@ -64,7 +64,7 @@ def test_no_budget_is_violated_for_the_sake_of_buoyancy_or_steering() -> None:
     assert decide_preempt(POD, [sunk, violating], make_view(hold_over=True)).kept == ["n2"]
 
 
-def test_the_last_replica_takes_a_congested_node_only_if_no_other_is_offered() -> None:
+def test_the_last_replica_takes_an_overloaded_node_only_if_no_other_is_offered() -> None:
     sunk, dearer, view = make_option("n1", 1, buoyancy=0.0), make_option("n2", 9), make_view(replaces_last=True)
 
     assert decide_preempt(POD, [sunk, dearer], view).kept == ["n2"]

@@ -22,10 +22,12 @@ def make_plan(
 ) -> Plan:
     """Return the plan that moves and places pods by name, with quotas and headcounts of all their kinds."""
     named = {pod.name: pod for pod in cluster.pods.values()}
-    goals: dict[str, str | None] = {**(move or {}), **dict.fromkeys(evict), **(place or {})}
-    entries = tuple(_entry(named[name], goals[name], cluster) for name in goals)
-    kinds = {kind for name in goals if (kind := kind_of(named[name])) is not None}
-    quotas, headcounts = _counts(cluster, kinds, {named[name].uid: goal for name, goal in goals.items()})
+    workload_objectives: dict[str, str | None] = {**(move or {}), **dict.fromkeys(evict), **(place or {})}
+    entries = tuple(_entry(named[name], workload_objectives[name], cluster) for name in workload_objectives)
+    kinds = {kind for name in workload_objectives if (kind := kind_of(named[name])) is not None}
+    quotas, headcounts = _counts(
+        cluster, kinds, {named[name].uid: objective for name, objective in workload_objectives.items()}
+    )
     defaults: dict[str, Any] = {"name": "plan-1", "uid": "uid-plan-1", "started_at": cluster.now}
     return Plan(**(defaults | {"entries": entries, "quotas": quotas, "headcounts": headcounts} | changes))
 
@@ -51,7 +53,7 @@ def _entry(pod: Pod, target: str | None, cluster: Cluster) -> PlanEntry:
 
 
 def _counts(
-    cluster: Cluster, kinds: set[PodKind], goals: Mapping[str, str | None]
+    cluster: Cluster, kinds: set[PodKind], workload_objectives: Mapping[str, str | None]
 ) -> tuple[tuple[Quota, ...], tuple[Headcount, ...]]:
     counts: dict[PodKind, Counter[str | None]] = {}
     samples: dict[PodKind, Pod] = {}
@@ -59,7 +61,7 @@ def _counts(
         kind = None if pod.ended or pod.terminating else kind_of(pod)
         if kind is not None and kind in kinds:
             samples[kind] = pod
-            counts.setdefault(kind, Counter())[goals.get(pod.uid, pod.node or pod.nominated_node)] += 1
+            counts.setdefault(kind, Counter())[workload_objectives.get(pod.uid, pod.node or pod.nominated_node)] += 1
     quotas = tuple(
         Quota(
             controller=kind.controller,

@@ -189,13 +189,13 @@ def narrowed(plan: Plan, cluster: Cluster) -> Cluster:
 def situations(draw: st.DrawFn) -> tuple[Plan, Cluster, Cluster]:
     """A plan, the cluster that it was made on, and what has become of it since."""
     before = cluster_of(draw(PODS.filter(bool)))
-    goals: dict[str, str | None] = {}
+    workload_objectives: dict[str, str | None] = {}
     for pod in draw(st.lists(st.sampled_from(sorted(before.pods.values(), key=str)), max_size=4, unique_by=str)):
-        goals[pod.name] = draw(PLACES)
+        workload_objectives[pod.name] = draw(PLACES)
     bound = {pod.name for pod in before.pods.values() if pod.node is not None}
-    move = {name: node for name, node in goals.items() if name in bound and node is not None}
-    place = {name: node for name, node in goals.items() if name not in bound and node is not None}
-    evict = [name for name, node in goals.items() if name in bound and node is None]
+    move = {name: node for name, node in workload_objectives.items() if name in bound and node is not None}
+    place = {name: node for name, node in workload_objectives.items() if name not in bound and node is not None}
+    evict = [name for name, node in workload_objectives.items() if name in bound and node is None]
     plan = make_plan(before, move=move, place=place, evict=evict)
     since = cluster_of(draw(PODS), small=draw(st.booleans()))
     pods = {**before.pods, **since.pods} if draw(st.booleans()) else since.pods

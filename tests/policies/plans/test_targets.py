@@ -119,7 +119,7 @@ def test_the_most_that_a_step_may_bring(case):
     cores, changes = MOST[case]
 
     assert refusal(cores - 0.01, **changes) is None
-    assert refusal(cores + 0.01, **changes).rail == "no-headroom"
+    assert refusal(cores + 0.01, **changes).check == "no-headroom"
 
 
 def test_the_refusal_has_the_figures():
@@ -129,7 +129,7 @@ def test_the_refusal_has_the_figures():
 
 
 def test_a_closed_target_is_not_reported_as_a_lack_of_headroom():
-    assert refusal(0.1, records=[make_record(node="n2", replacement="web")]).rail == NO_NODE
+    assert refusal(0.1, records=[make_record(node="n2", replacement="web")]).check == NO_NODE
 
 
 def test_a_failed_query_is_not_taken_for_an_idle_pod():
@@ -153,7 +153,7 @@ def test_a_plan_that_has_begun_takes_the_steps_that_do_not_depend_on_a_refused_o
     plan, earlier = make_plan(two_moves(), move=BOTH), Victim(candidate=make_candidate(PODS["guest"]), destination=None)
     context = situation_of(two_moves(), standings=make_standings(n1=1, n2=1, n3=4.6))
 
-    assert validate_later_steps(plan, plan.disruptions[0], context).rail == "plan-doomed"
+    assert validate_later_steps(plan, plan.disruptions[0], context).check == "plan-doomed"
     assert validate_later_steps(plan, plan.disruptions[0], context.plus(earlier)) is None
 
 
@@ -199,7 +199,7 @@ def test_pending_pod_is_held_to_the_limits_of_residents_but_not_to_its_own(limit
         "the node is also sick": ({"conditions": (NodeCondition("KernelDeadlock", "True"),)}, False),
     }
 )
-def test_pending_pod_may_go_to_a_congested_node_that_the_plan_cools(given, expected):
+def test_pending_pod_may_go_to_an_overloaded_node_that_the_plan_cools(given, expected):
     nodes = [make_node("n1"), make_node("n2", conditions=given.get("conditions", ())), make_node("n3")]
     plan = make_plan(make_cluster(nodes, PODS.values()), move=given.get("move", {"guest": "n3"}), place={"big": "n2"})
     use = {"uid-web": 1.0, "uid-guest": given.get("guest", 1.0)}

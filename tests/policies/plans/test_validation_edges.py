@@ -35,8 +35,8 @@ def young(node):
 def test_given_purpose_is_asked_instead_of_the_triggers():
     plan, context = make_plan(two_moves(), move=BOTH), situation_of(two_moves())
 
-    assert validate_plan(plan, context, purpose=Refusing()).rail == "own"
-    assert validate_step(plan, plan.entries[0], context, purpose=Refusing()).rail == "own"
+    assert validate_plan(plan, context, purpose=Refusing()).check == "own"
+    assert validate_step(plan, plan.entries[0], context, purpose=Refusing()).check == "own"
     assert "ready-floor" in validate_later_steps(plan, plan.entries[0], context, purpose=Refusing()).message
 
 

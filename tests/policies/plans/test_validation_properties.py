@@ -54,14 +54,14 @@ def with_plan(draw: st.DrawFn) -> tuple[Cluster, Plan]:
     """A cluster and any plan for it, good or bad."""
     cluster = draw(crowded())
     pods = sorted(cluster.pods.values(), key=str)
-    goals: dict[str, str | None] = {}
+    workload_objectives: dict[str, str | None] = {}
     for pod in draw(st.lists(st.sampled_from(pods), min_size=1, max_size=4, unique_by=str)):
         others = [name for name in NODES if name != pod.node]
-        goals[pod.name] = draw(st.sampled_from(others if pod.node is None else (*others, *others, None)))
+        workload_objectives[pod.name] = draw(st.sampled_from(others if pod.node is None else (*others, *others, None)))
     running = {pod.name for pod in cluster.pods.values() if pod.node is not None}
-    move = {name: node for name, node in goals.items() if name in running and node is not None}
-    place = {name: node for name, node in goals.items() if name not in running and node is not None}
-    evict = [name for name, node in goals.items() if name in running and node is None]
+    move = {name: node for name, node in workload_objectives.items() if name in running and node is not None}
+    place = {name: node for name, node in workload_objectives.items() if name not in running and node is not None}
+    evict = [name for name, node in workload_objectives.items() if name in running and node is None]
     return cluster, make_plan(cluster, move=move, place=place, evict=evict)
 
 
@@ -72,10 +72,10 @@ def records(nodes: list[str]) -> tuple[EvictionRecord, ...]:
 
 def ends(cluster: Cluster, plan: Plan) -> dict[str, list[Pod]]:
     """Return who stands on each node in the end."""
-    goals = {entry.uid: entry.target for entry in plan.entries}
+    workload_objectives = {entry.uid: entry.target for entry in plan.entries}
     found: dict[str, list[Pod]] = {}
     for uid, pod in cluster.pods.items():
-        node = goals.get(uid, pod.node)
+        node = workload_objectives.get(uid, pod.node)
         if node is not None:
             found.setdefault(node, []).append(pod)
     return found
@@ -136,4 +136,4 @@ def test_any_pod_that_comes_goes_or_moves_is_noticed(drawn: tuple[Cluster, Plan]
     refusal = validate_plan(plan, make_situation(without, policy=make_plan_policy()))
 
     assert refusal is not None
-    assert refusal.rail == "plan-drift"
+    assert refusal.check == "plan-drift"

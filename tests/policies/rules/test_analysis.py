@@ -10,13 +10,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.buoyancy.node_scores import score_nodes
-from policies.eviction.rails.pod import is_evictable_kind
+from policies.eviction.checks.pod import is_evictable_kind
 from policies.model.policy import Policy
+from policies.objectives.evaluation import node_slacks
 from policies.rules import analysis
 from policies.rules.analysis import SignalAnalysis, analyse_signals, arithmetic, without_departed_load
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
-from policies.slo.evaluation import node_slacks
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
 from policies.values.cluster import Cluster
 from policies.values.evictions import Proposal
 from policies.values.pods import Owner, Pod
@@ -112,7 +112,7 @@ def world_of(raw: Raw, *, columns: int = LONG, cluster: Cluster = CLUSTER, polic
 
 
 def proposals(world: SignalAnalysis) -> tuple[Proposal, ...]:
-    return soft_slo.propose(world) + overloaded_nodes.propose(world)
+    return soft_slo.propose(world) + saturated_nodes.propose(world)
 
 
 def refusable(world: SignalAnalysis) -> dict[str, float | None]:
@@ -126,7 +126,7 @@ def test_a_single_run_decides_as_a_loop_does_that_remembers_more(raw: Raw) -> No
     loop, once = world_of(raw, columns=LONG), world_of(raw, columns=SPAN + 1)
 
     assert proposals(loop) == proposals(once)
-    assert loop.contention.troubled == once.contention.troubled
+    assert loop.contention.recovering == once.contention.recovering
 
 
 @pytest.mark.slow
@@ -185,7 +185,7 @@ def test_every_candidate_rests_on_fresh_verified_and_lasting_trouble(raw: Raw) -
 
     for proposal in proposals(world):
         for candidate in proposal.candidates:
-            if proposal.rule == overloaded_nodes.NAME:
+            if proposal.rule == saturated_nodes.NAME:
                 resource = world.contention.contested_on(candidate.node) or ""
                 row = NODES.index(candidate.node)
                 newest = raw.values[resource][row, -3:]
@@ -203,7 +203,7 @@ def test_every_candidate_rests_on_fresh_verified_and_lasting_trouble(raw: Raw) -
 
 @given(raws())
 def test_there_is_one_proposal_a_node_and_no_candidate_stands_elsewhere(raw: Raw) -> None:
-    found = overloaded_nodes.propose(world_of(raw))
+    found = saturated_nodes.propose(world_of(raw))
     nodes = [proposal.node for proposal in found]
 
     assert len(nodes) == len(set(nodes))

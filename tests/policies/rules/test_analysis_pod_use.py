@@ -27,7 +27,7 @@ def test_nothing_is_asked_for_while_nobody_is_in_trouble() -> None:
 
 
 @pytest.mark.parametrize(("cpu", "llc", "wanted"), [(1.2, 0.4, "cpu"), (1.1, 1.3, "llc")])
-def test_the_contested_resource_of_an_oversubscribed_node_is_asked_for(cpu: float, llc: float, wanted: str) -> None:
+def test_the_contested_resource_of_a_saturated_node_is_asked_for(cpu: float, llc: float, wanted: str) -> None:
     assert analysis.resources_to_query(given(cpu, llc).world()) == {wanted}
 
 

@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from policies.rules.ended_load import without_ended_load
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
 from sources.signals.queries import newest_queries
 from tests.builders import make_pod
 from tests.policies.buoyancy.histories import make_grid, make_history
-from tests.policies.rules.slo.breaches import breached
-from tests.policies.rules.worlds import Given, make_policy, rails, steady, victims
+from tests.policies.rules.objectives.breaches import breached
+from tests.policies.rules.worlds import Given, checks, make_policy, steady, victims
 
 CASES = {
     "ended": ([1.2, 1.2, 0.5], True),
@@ -35,16 +35,16 @@ def confirmed(proposals, analysis, node, scores):
 def test_only_a_new_dip_calls_a_move_off(scores, ended):
     world = Given(scores={"cpu": {"n1": steady(1.1)}}, use={"cpu": {"web": 2.0}}, pods=[make_pod("web")]).world()
 
-    (proposal,) = confirmed(overloaded_nodes.propose(world), world, "n1", scores)
+    (proposal,) = confirmed(saturated_nodes.propose(world), world, "n1", scores)
 
-    assert (rails([proposal]), bool(proposal.candidates)) == (["load-ended"] * ended, not ended)
+    assert (checks([proposal]), bool(proposal.candidates)) == (["load-ended"] * ended, not ended)
 
 
 @pytest.mark.parametrize(("score", "refused"), [(0.8, []), (0.3, ["load-ended"])])
 def test_a_move_for_an_objective_is_called_off_once_its_node_has_room(score, refused):
     world = breached().world()
 
-    assert rails(confirmed(soft_slo.propose(world), world, "n0", [0.9, score])) == refused
+    assert checks(confirmed(soft_slo.propose(world), world, "n0", [0.9, score])) == refused
 
 
 @pytest.mark.parametrize(
@@ -61,8 +61,8 @@ def test_only_rates_of_counters_have_newest_samples(query, newest):
 def test_the_candidates_on_other_nodes_stay_when_one_nodes_load_ends():
     scores, pods = {"n1": steady(1.1), "n2": steady(1.1)}, [make_pod("a"), make_pod("b", node="n2")]
     world = Given(scores={"cpu": scores}, use={"cpu": {"a": 2.0, "b": 2.0}}, pods=pods).world()
-    first, second = overloaded_nodes.propose(world)
+    first, second = saturated_nodes.propose(world)
 
     found = confirmed([replace(first, candidates=first.candidates + second.candidates)], world, "n1", [1.2, 0.5])
 
-    assert (victims(found), rails(found)) == ([["b"]], ["load-ended"])
+    assert (victims(found), checks(found)) == ([["b"]], ["load-ended"])

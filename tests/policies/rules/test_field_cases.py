@@ -11,19 +11,19 @@ import pytest
 from policies.model.signals import ResourceSignal, Signals
 from policies.rules import analysis
 from policies.rules.analysis import analyse_signals
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
 from policies.values.evictions import Proposal
 from policies.values.signals import ResourceReadings
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.buoyancy.histories import NOW, STEP, make_grid, make_history
 from tests.policies.rules.worlds import (
     Given,
+    checks,
     make_policy,
     make_record,
     make_slo,
     names,
-    rails,
     steady,
     victims,
 )
@@ -110,7 +110,7 @@ def test_fc_048_nodes_without_samples(dark: int, handled: bool) -> None:  # noqa
     given = Given(policy=make_policy("cpu"), pods=[POD], use=USE, nodes=nodes, scores={"cpu": series})
 
     assert victims(given.proposals()) == ([["web-0"]] if handled else [])
-    assert rails(given.proposals()) == ([] if handled else ["coverage"])
+    assert checks(given.proposals()) == ([] if handled else ["coverage"])
 
 
 def test_fc_048_an_unknown_node_is_no_source() -> None:
@@ -131,7 +131,7 @@ def test_fc_051_pressure_from_a_pods_own_limit_moves_nobody() -> None:
 
     assert world.contention.headroom_of("n1") == pytest.approx(0.8)
     assert analysis.resources_to_query(world) == frozenset()
-    assert overloaded_nodes.propose(world) + soft_slo.propose(world) == ()
+    assert saturated_nodes.propose(world) + soft_slo.propose(world) == ()
 
 
 def test_pressure_is_told_apart_from_use() -> None:
@@ -142,7 +142,7 @@ def test_pressure_is_told_apart_from_use() -> None:
     cluster = make_cluster([make_node("n1")], [make_pod("web-0")])
     readings = ResourceReadings(node=make_grid({"n1": steady(0.9)}), pressure=make_grid({"n1": steady(0.6)}))
 
-    (proposal,) = overloaded_nodes.propose(
+    (proposal,) = saturated_nodes.propose(
         analyse_signals(cluster, make_history({"cpu": readings}), records=(), policy=policy)
     )
 

@@ -9,9 +9,9 @@ import policies.presets
 from policies.model.loading import load
 from policies.model.policy import Policy
 from policies.model.signals import samples_wanted
-from policies.rules.slo import soft_slo
+from policies.rules.objectives import soft_slo
 from tests.builders import make_pod
-from tests.policies.rules.worlds import COLUMNS, Given, make_slo, rails, steady, victims
+from tests.policies.rules.worlds import COLUMNS, Given, checks, make_slo, steady, victims
 
 PRESETS = {path.stem: path for path in Path(policies.presets.__path__[0]).glob("*.yaml")}
 WEB = tuple(make_pod(f"web-{number}", node=f"n{number}") for number in range(3))
@@ -47,10 +47,10 @@ def test_by_the_defaults_soft_slo_calls_that_no_placement_problem() -> None:
     proposals = all_breach(without_objectives, idle={}).proposals()
 
     assert victims(proposals) == []
-    assert rails(proposals) == [soft_slo.NOT_PLACEMENT]
+    assert checks(proposals) == [soft_slo.NOT_PLACEMENT]
 
 
-def test_the_paper_preset_needs_one_evaluation_of_an_oversubscribed_node() -> None:
+def test_the_paper_preset_needs_one_evaluation_of_a_saturated_node() -> None:
     policy = preset("paper")
     given = all_breach(policy.model_copy(update={"slos": ()}), idle={})
     scores = {**given.scores, "cpu": {**given.scores["cpu"], "n0": [*steady(0.1, COLUMNS - 1), 1.2]}}

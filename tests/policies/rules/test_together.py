@@ -24,7 +24,7 @@ def test_move_for_load_does_not_leave_a_pod_that_would_have_to_follow(rules, exp
     context = EvictionContext(cluster=make_cluster(nodes("a1 a2 b1"), [cache, *web]), policy=policy, observing=False)
     candidate = replace(make_candidate(), pod=cache, node="a1", workload=None)
 
-    found = destinations(candidate, context, standings=make_standings(a1=4.6, a2=1.0, b1=1.0), troubled=["a1"])
+    found = destinations(candidate, context, standings=make_standings(a1=4.6, a2=1.0, b1=1.0), recovering=["a1"])
 
     assert {one.node for one in found.ranked} == expected
 
@@ -42,16 +42,16 @@ def test_moves_of_unready_pods_back_off_if_the_replacement_is_no_better():
 
     outcomes = decide(cluster, policy, records=(record,))
 
-    assert [refusal.rail for _, refusal in outcomes[1].refused] == ["back-off"]
+    assert [refusal.check for _, refusal in outcomes[1].refused] == ["back-off"]
 
 
-def test_clean_ups_leave_half_of_the_ledger_to_moves():
+def test_clean_ups_leave_half_of_the_records_to_moves():
     failed = changed(pods("batch", "a1 " * 5), phase=Phase.FAILED, ready=False)
 
     outcomes = decide(make_cluster(nodes("a1"), failed), policy_with("{failedPods: {olderThan: 0s}}", maxRecords=4))
 
     assert sum(one.victim is not None for one in outcomes) == 2
-    assert {refusal.rail for one in outcomes for _, refusal in one.refused} == {"ledger"}
+    assert {refusal.check for one in outcomes for _, refusal in one.refused} == {"ledger"}
 
 
 @pytest.mark.parametrize(("more", "warns"), [("", True), (", olderThan: 7d", False)])

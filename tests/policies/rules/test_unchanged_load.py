@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from policies.rules.load import overloaded_nodes
+from policies.rules.load import saturated_nodes
 from policies.rules.registry import rules_for
 from policies.rules.unchanged_load import LoadSinceDecision, can_confirm
 from policies.values.evictions import Victim
 from policies.values.tolerances import NO_TOLERANCES
 from tests.builders import make_pod
-from tests.goals import policy_with
+from tests.latency_objectives import policy_with
 from tests.policies.rules.worlds import Given, steady
 
 RULES = {rule.name: rule for rule in rules_for(policy_with())}
@@ -23,7 +23,7 @@ def refusal(*, source=1.2, destination=0.2, headroom=0.5, rule="expectedOverload
     cores = {"web": 1.2, "neighbour": 0.6, "small": 0.2}
     decided = Given(scores={"cpu": before}, use={"cpu": cores}, pods=PODS).world()
     victim = Victim(
-        candidate=overloaded_nodes.propose(decided)[0].candidates[0], destination="n2", destination_headroom=headroom
+        candidate=saturated_nodes.propose(decided)[0].candidates[0], destination="n2", destination_headroom=headroom
     )
     now = Given(scores={"cpu": {"n1": [source], "n2": [destination]}}, pods=pods).world()
     change = LoadSinceDecision(then=replace(decided, **then or {}), present=now.saturation, cluster=now.cluster)

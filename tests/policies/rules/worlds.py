@@ -1,4 +1,4 @@
-"""Signal analyses for tests of the rules: node scores, pod usage and SLO slack."""
+"""Signal analyses for tests of the rules: node scores, pod usage and objective slack."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -12,8 +12,8 @@ from policies.model.signals import ResourceSignal, Signals
 from policies.model.slos import Slo
 from policies.rules import analysis
 from policies.rules.analysis import SignalAnalysis, analyse_signals
-from policies.rules.load import overloaded_nodes
-from policies.rules.slo import soft_slo
+from policies.rules.load import saturated_nodes
+from policies.rules.objectives import soft_slo
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import EvictionRecord, Proposal
 from policies.values.pods import Pod
@@ -66,7 +66,7 @@ def make_policy(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Given:
-    """What is given: scores by resource and node, cores (or scores) by resource and pod, slack by SLO and object."""
+    """Scores by resource and node, cores (or scores) by resource and pod, slack by objective and object."""
 
     policy: Policy = field(default_factory=lambda: make_policy("cpu"))
     scores: Mapping[str, Mapping[str, Series]] = field(default_factory=dict)
@@ -114,7 +114,7 @@ class Given:
     def proposals(self) -> tuple[Proposal, ...]:
         """Return what both rules propose, soft limit first."""
         world = self.world()
-        return soft_slo.propose(world) + overloaded_nodes.propose(world)
+        return soft_slo.propose(world) + saturated_nodes.propose(world)
 
 
 def names(proposal: Proposal) -> list[str]:
@@ -127,9 +127,9 @@ def victims(proposals: Iterable[Proposal]) -> list[list[str]]:
     return [names(proposal) for proposal in proposals if proposal.refusal is None]
 
 
-def rails(proposals: Iterable[Proposal]) -> list[str]:
-    """Name the rail of every refused proposal."""
-    return [proposal.refusal.rail for proposal in proposals if proposal.refusal is not None]
+def checks(proposals: Iterable[Proposal]) -> list[str]:
+    """Name the safety check of every refused proposal."""
+    return [proposal.refusal.check for proposal in proposals if proposal.refusal is not None]
 
 
 def make_record(pod: str = "gone", *, node: str = "n1", ago: float = 60.0, **changes: Any) -> EvictionRecord:
@@ -140,7 +140,7 @@ def make_record(pod: str = "gone", *, node: str = "n1", ago: float = 60.0, **cha
         "pod": pod,
         "namespace": "default",
         "node": node,
-        "rule": overloaded_nodes.NAME,
+        "rule": saturated_nodes.NAME,
         "reason": "",
         "at": NOW - ago,
         "state": "Accepted",

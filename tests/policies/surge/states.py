@@ -19,7 +19,7 @@ def record(phase=SurgePhase.DETACHED, *, left=500, **changes):
 
 def state(*, old=(), new=(), more=(), nodes=(), workload=(), unreadable=(), **context):
     """Return a state in which the pod may be evicted, but for the changes. None leaves a pod out."""
-    pods, failure, troubled = [*more], context.pop("failure", None), context.pop("troubled", ())
+    pods, failure, recovering = [*more], context.pop("failure", None), context.pop("recovering", ())
     if old is not None:
         pods.append(make_pod("old", **({"detached": Detachment(template_hash="abc")} | dict(old))))
     if new is not None:
@@ -31,7 +31,7 @@ def state(*, old=(), new=(), more=(), nodes=(), workload=(), unreadable=(), **co
         unreadable=dict(unreadable),
     )
     context = make_situation(cluster, **({"policy": make_policy(surge=ON)} | context))
-    return MoveState(context=context, failure=failure, troubled=troubled)
+    return MoveState(context=context, failure=failure, recovering=recovering)
 
 
 def unready_with(*conditions, containers=()):

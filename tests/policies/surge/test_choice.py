@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from policies.eviction.checks.surge import why_adopted, why_no_surge
 from policies.eviction.choosing import choose
-from policies.eviction.rails.surge import why_adopted, why_no_surge
 from policies.eviction.verdict.judging import recheck
 from policies.placement.filter import Reason, decide_filter, special_nodes
 from policies.scope import confining_nodes
@@ -35,10 +35,10 @@ def test_small_and_large_workloads_surge(siblings):
     assert chosen(siblings).candidate.surge
 
 
-def test_obstacle_leaves_the_decision_to_the_rails():
+def test_obstacle_leaves_the_decision_to_the_checks():
     small, large = chosen(obstacle="no quota"), chosen(("n2", "n3"), obstacle="no quota")
 
-    assert (small.rail, large.candidate.surge) == ("ready-floor", False)
+    assert (small.check, large.candidate.surge) == ("ready-floor", False)
     assert small.message.endswith("; its replacement cannot start first: no quota")
     assert large.candidate.reason.endswith("; its replacement cannot start first: no quota")
 
@@ -47,10 +47,10 @@ def test_workload_that_opts_out_is_evicted_plainly():
     assert not chosen(("n2", "n3"), annotations={SURGE: "false"}).candidate.surge
 
 
-def test_rail_that_holds_a_surge_too_is_shown_alone():
+def test_check_that_holds_a_surge_too_is_shown_alone():
     refusal = chosen(ready_since=NOW)
 
-    assert (refusal.rail, "surge" in refusal.message) == ("min-age", False)
+    assert (refusal.check, "surge" in refusal.message) == ("min-age", False)
 
 
 def test_hard_spread_keeps_the_replacement_in_its_zone():
@@ -77,7 +77,7 @@ def test_surge_that_is_no_longer_possible_does_not_become_a_plain_eviction():
     victim, (_, context) = chosen(("n2", "n3")), situation(("n2", "n3"))
 
     assert recheck(victim, context, STANDINGS, ()) is None
-    assert recheck(victim, replace(context, policy=make_policy()), STANDINGS, ()).rail == "no-surge"
+    assert recheck(victim, replace(context, policy=make_policy()), STANDINGS, ()).check == "no-surge"
 
 
 def test_inline_disk_prevents_a_surge():

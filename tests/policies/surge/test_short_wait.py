@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from policies.eviction.rails.history import check_in_flight
+from policies.eviction.checks.history import check_in_flight
 from policies.surge import state_machine
 from policies.surge.short_wait import can_spare_early, has_good_record
 from policies.values.cluster import Taint

@@ -58,7 +58,7 @@ def test_move_waits_until_its_deadline(changes, message, cause, phase):
         ({"new": PENDING | {"nominated_node": "n1"}}, Cause.BAD_NODE, "the same node"),
         ({"new": {"node": "n9"}}, Cause.BAD_NODE, "which is gone"),
         ({"nodes": {"n2": {"cordoned": True}}}, Cause.BAD_NODE, "which is cordoned"),
-        ({"troubled": {"n2"}}, Cause.BAD_NODE, "which is overloaded"),
+        ({"recovering": {"n2"}}, Cause.BAD_NODE, "which is overloaded"),
         ({"new": None, "failure": "exceeded quota"}, Cause.NOT_CREATED, "exceeded quota"),
         ({"new": PENDING | {"unschedulable_since": NOW - 30, "unscheduled": "full"}}, Cause.UNSCHEDULABLE, "full"),
         ({"new": UNREADY, "nodes": CORDONED}, Cause.DRAIN, "n1 is cordoned"),
@@ -88,8 +88,8 @@ def test_pod_is_given_back_at_once(changes, cause, message):
         (record(), {}),
         (record(left=-100), {}),
         (record(), {"nodes": CORDONED}),
-        (record(replacement="new", landed_on="n2"), {"troubled": {"n2"}}),
-        (record(alternatives=("n2",)), {"troubled": {"n2"}}),
+        (record(replacement="new", landed_on="n2"), {"recovering": {"n2"}}),
+        (record(alternatives=("n2",)), {"recovering": {"n2"}}),
     ],
 )
 def test_move_lands_once_its_replacement_is_steady(before, changes):
@@ -112,7 +112,7 @@ def test_phase_that_has_begun_to_act_is_kept(phase, unreadable):
     assert next_step(record(phase), state(unreadable=unreadable)).surge.phase is phase
 
 
-def test_eviction_in_doubt_is_fenced_when_the_replacement_loses_readiness():
+def test_eviction_in_doubt_is_restricted_when_the_replacement_loses_readiness():
     step = next_step(record(SurgePhase.EVICTING), state(new=UNREADY)).surge
 
     assert (step.phase, step.cause) == (SurgePhase.GIVING_BACK, Cause.NOT_READY)
@@ -133,7 +133,7 @@ def test_recorded_move_whose_pod_has_no_marks_uses_limits_as_its_patch_may_still
 
 
 @pytest.mark.parametrize(
-    ("rail", "left", "nodes", "cause"),
+    ("check", "left", "nodes", "cause"),
     [
         ("pdb", 1, {}, None),
         ("pdb", 0, {}, Cause.REFUSED),
@@ -141,35 +141,35 @@ def test_recorded_move_whose_pod_has_no_marks_uses_limits_as_its_patch_may_still
         ("scope", 1, {}, Cause.REFUSED),
     ],
 )
-def test_only_a_refusal_that_may_pass_is_waited_for(rail, left, nodes, cause):
-    step = after_refusal(record(SurgePhase.LANDED, left=left), Refusal(rail, "no"), state(nodes=nodes))
+def test_only_a_refusal_that_may_pass_is_waited_for(check, left, nodes, cause):
+    step = after_refusal(record(SurgePhase.LANDED, left=left), Refusal(check, "no"), state(nodes=nodes))
 
     assert (step.surge.cause, step.surge.phase is SurgePhase.LANDED) == (cause, cause is None)
 
 
-def last_rail(*, pdbs=(), **changes):
+def last_check(*, pdbs=(), **changes):
     context = state(**changes).context
     context = replace(context, cluster=replace(context.cluster, pdbs=pdbs))
     refusal = last_refusal(state_machine.candidate_of(record(replacement="new"), make_pod("old")), context)
-    return refusal and refusal.rail
+    return refusal and refusal.check
 
 
-def test_last_check_asks_the_rails_that_still_matter():
+def test_last_check_asks_the_checks_that_still_matter():
     pdb = Pdb(namespace="default", name="web", selector=WEB, disruptions_allowed=1)
 
-    assert last_rail(pdbs=(pdb,), nodes=CORDONED) is None
-    assert last_rail(pdbs=(replace(pdb, disruptions_allowed=0),)) == "pdb"
-    assert last_rail(pdbs=(replace(pdb, never_allows=True),)) == "veto"
-    assert last_rail(policy=make_policy(surge=ON, protected_namespaces=("default",))) == "protected-namespace"
-    assert last_rail(old={"detached": None}) == "unreadable"
+    assert last_check(pdbs=(pdb,), nodes=CORDONED) is None
+    assert last_check(pdbs=(replace(pdb, disruptions_allowed=0),)) == "pdb"
+    assert last_check(pdbs=(replace(pdb, never_allows=True),)) == "veto"
+    assert last_check(policy=make_policy(surge=ON, protected_namespaces=("default",))) == "protected-namespace"
+    assert last_check(old={"detached": None}) == "unreadable"
 
 
-@pytest.mark.parametrize(("node", "rail"), [("n2", None), ("n3", "topology-spread")])
-def test_replacement_must_keep_the_spread_without_the_old_pod(node, rail):
+@pytest.mark.parametrize(("node", "check"), [("n2", None), ("n3", "topology-spread")])
+def test_replacement_must_keep_the_spread_without_the_old_pod(node, check):
     nodes = {name: {"labels": {"zone": zone}} for name, zone in (("n1", "a"), ("n2", "a"), ("n3", "b"))}
     new = {"node": node, "constraints": Constraints(spread=(SpreadConstraint("zone", 1, WEB),))}
 
-    assert last_rail(nodes=nodes, new=new, more=[make_pod(node="n3")]) == rail
+    assert last_check(nodes=nodes, new=new, more=[make_pod(node="n3")]) == check
 
 
 @pytest.mark.parametrize(
@@ -229,14 +229,14 @@ def test_overdue_replacement_counts_as_failed_when_its_plan_ends(seen, waited, c
     assert state_machine.cause_of_ending(record(**seen), make_policy(), now=BEGAN + waited) is cause
 
 
-@pytest.mark.parametrize(("most", "rail"), [(1, None), (0, "limits")])
-def test_surge_keeps_its_place_unless_the_limit_forbids_all_evictions(most, rail):
+@pytest.mark.parametrize(("most", "check"), [(1, None), (0, "limits")])
+def test_surge_keeps_its_place_unless_the_limit_forbids_all_evictions(most, check):
     policy = make_policy(surge=ON, limits=[{"scope": "namespace", "max": most, "window": "10m"}])
     context = state(policy=policy, records=(make_record("other", workload="api", rule="plan"),)).context
 
     refusal = last_refusal(make_candidate(context.cluster.pods["uid-old"], replacement="uid-new"), context)
 
-    assert (refusal and refusal.rail) == rail
+    assert (refusal and refusal.check) == check
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from policies.buoyancy.slo_latency_curve import with_samples
+from policies.buoyancy.latency_curve import with_samples
 from policies.values.load_evidence import is_load_likely, is_load_shown
 from policies.values.tolerances import CurvePoint
 

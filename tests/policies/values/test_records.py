@@ -10,7 +10,7 @@ from policies.values.index import ClusterIndex
 from policies.values.records import Records, as_records, is_observed, is_surging, may_count
 from tests.builders import NOW
 from tests.descheduler.builders import make_record
-from tests.ledgers import AGES, versions_of_a_ledger
+from tests.eviction_records import AGES, versions_of_records
 
 
 def oldest_first(records):
@@ -24,7 +24,7 @@ def in_groups(records, key):
 @pytest.mark.parametrize("seed", range(30))
 def test_lookups_by_test_and_time_equal_plain_scans(seed):
     chance = random.Random(seed)
-    for version, plain in versions_of_a_ledger(chance):
+    for version, plain in versions_of_records(chance):
         test = chance.choice((is_surging, is_observed, may_count))  # so that some versions skip an index
         time = NOW - chance.choice(AGES)
         passing = oldest_first(filter(test, plain))
@@ -41,7 +41,7 @@ def test_lookups_by_test_and_time_equal_plain_scans(seed):
 @pytest.mark.parametrize("seed", range(30))
 def test_groups_equal_plain_scans(seed):
     chance = random.Random(seed)
-    for version, plain in versions_of_a_ledger(chance):
+    for version, plain in versions_of_records(chance):
         if chance.random() < 0.3:
             continue
         view = ClusterIndex(Cluster(now=NOW), version)
@@ -80,7 +80,7 @@ def test_a_lookup_examines_only_what_has_changed_even_if_a_side_branch_asked_fir
     assert TESTED == ["new"]
 
 
-def test_an_unchanged_ledger_stays_the_same_version():
+def test_an_unchanged_records_stays_the_same_version():
     read = Records([make_record("a"), make_record("b")])
 
     assert read.replaced_by([*read]) is read.updated([read[0]]) is read.without({"c"}) is as_records(read) is read

@@ -130,4 +130,4 @@ class Installation(RecommendedShop):
 
     def _note_cycle(self, result):
         self.cycles.append(result)
-        self.refusals.update({decision.rail: decision.message for decision in result.decisions if decision.rail})
+        self.refusals.update({decision.check: decision.message for decision in result.decisions if decision.check})

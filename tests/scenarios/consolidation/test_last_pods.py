@@ -9,7 +9,7 @@ from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import budget, deployment, node
 from simulator.services import OWN
 from sources.kube.listing import LEADER
-from tests.scenarios.consolidation.handover import QUICK, Kill, SpareNode
+from tests.scenarios.consolidation.closing import QUICK, Kill, SpareNode
 
 
 class WithAddOns(SpareNode):

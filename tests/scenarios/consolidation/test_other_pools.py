@@ -4,7 +4,7 @@ import pytest
 
 from simulator.cluster import node
 from simulator.kube.objects import merged
-from tests.scenarios.consolidation.handover import PINNED, SpareNode
+from tests.scenarios.consolidation.closing import PINNED, SpareNode
 from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
@@ -31,8 +31,8 @@ def briefly_pending(site, *, in_pool):
 
 def stranded(site, *, in_pool):
     cluster = site.cluster.descheduler.plans.planner.deps.reader.snapshot()
-    site.process.handover.hear_cycle(cluster, [site.pods("crunch" if in_pool else "db")[0]["metadata"]["uid"]])
-    site.process.handover.hear_cycle(cluster, [])
+    site.process.node_closer.hear_cycle(cluster, [site.pods("crunch" if in_pool else "db")[0]["metadata"]["uid"]])
+    site.process.node_closer.hear_cycle(cluster, [])
 
 
 @pytest.mark.slow

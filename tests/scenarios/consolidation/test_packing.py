@@ -3,7 +3,7 @@
 import pytest
 
 from simulator.controllers.workloads import DEPLOYMENTS
-from tests.scenarios.consolidation.handover import PINNED
+from tests.scenarios.consolidation.closing import PINNED
 from tests.scenarios.shop import Shop
 
 POLICY = """

@@ -186,7 +186,7 @@ def test_a_surge_is_undone_when_its_namespace_leaves_the_list(left, monkeypatch)
 
 
 @pytest.mark.parametrize("surge", [True, False])
-def test_the_last_step_refuses_an_unlisted_pod_that_the_rails_let_through(surge, monkeypatch):
+def test_the_last_step_refuses_an_unlisted_pod_that_the_checks_let_through(surge, monkeypatch):
     monkeypatch.setattr(EvictionContext, "scope", property(lambda one: PodScope.of(one.policy.scope, "own")))
     monkeypatch.setattr("descheduler.cycle.choosing.listed_proposals", lambda proposals, _: proposals)
     with _Teams() as teams:

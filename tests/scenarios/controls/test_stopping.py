@@ -16,7 +16,7 @@ from simulator.services import OWN, SimulatedDescheduler
 from sources.kube.custom_resources import decode_record, encode_record
 from sources.kube.listing import LEADER
 from sources.policy_file import PolicyFile
-from tests.scenarios.consolidation.handover import PINNED, SpareNode, pause, rights_with
+from tests.scenarios.consolidation.closing import PINNED, SpareNode, pause, rights_with
 from tests.scenarios.controls.removal import begin_deleting_namespace, delete_crds
 from tests.scenarios.plans.outcomes import plans
 

@@ -25,7 +25,7 @@ ROLES = [
     *component("surge"),
     *documents(FILES / "components/drains/rbac.yaml"),
 ]
-FENCE = documents(FILES / "components/surge/fence.yaml")[0]
+ADMISSION_POLICY = documents(FILES / "components/surge/admission-policy.yaml")[0]
 POLICY = {
     "apiVersion": "bayplan.dev/v1alpha1",
     "kind": "Policy",
@@ -44,7 +44,7 @@ class DrainSite:
     def __init__(self, *, start_after=10.0, **policy):
         self.cluster = SimulatedCluster(start_after=start_after)
         self.server = self.cluster.server
-        self.server.put(node("n1"), FENCE)
+        self.server.put(node("n1"), ADMISSION_POLICY)
         self.policy = SimpleNamespace(trouble=None)
         self.set_policy(**policy)
         self.apps, self.gaps, self.leaders = [], Counter(), 0

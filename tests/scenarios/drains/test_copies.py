@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.eviction.rails import two_copies
+from policies.eviction.checks import two_copies
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.surges import Cause, Surge, SurgePhase

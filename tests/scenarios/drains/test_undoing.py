@@ -5,9 +5,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.surge.patches import list_detached
 from descheduler.moves.surge.undo import Undoer
+from descheduler.records.store import RecordStore
 from policies.values.drains import HoldPhase
 from policies.values.surges import DELETION_COST
 from simulator.cluster import node
@@ -38,9 +38,9 @@ def lagging(site):
 
 def undoer(site):
     clock = site.cluster.clock
-    keeper = LedgerStore(site.server, namespace=OWN, writer="", clock=clock)
+    keeper = RecordStore(site.server, namespace=OWN, writer="", clock=clock)
     return Undoer(
-        site.server, ledger_store=keeper, clock=clock, namespace=OWN, leads=lambda: True, pause=lambda _: None
+        site.server, record_store=keeper, clock=clock, namespace=OWN, leads=lambda: True, pause=lambda _: None
     )
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from policies.values.pods import MOVE_FOR_LOAD
 from simulator.kube.objects import merged
-from tests.scenarios.consolidation.handover import PINNED
+from tests.scenarios.consolidation.closing import PINNED
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.settings import SURGE

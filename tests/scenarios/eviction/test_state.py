@@ -8,7 +8,7 @@ from policies.values.pods import MOVE_FOR_LOAD
 from simulator.kube.objects import merged
 from simulator.replay.objects import supporting_objects
 from tests.copies.cluster import full_snapshot
-from tests.scenarios.consolidation.handover import PINNED, SpareNode
+from tests.scenarios.consolidation.closing import PINNED, SpareNode
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.settings import SURGE

@@ -7,7 +7,7 @@ import pytest
 from evaluation.stage import Stage, make_node, recommended
 from simulator.loads import Profile
 from simulator.memory import MemoryEnforcer
-from tests.scenarios.consolidation.handover import PINNED, QUICK, SpareNode
+from tests.scenarios.consolidation.closing import PINNED, QUICK, SpareNode
 from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.settings import FOR_LOAD
 

@@ -15,13 +15,13 @@ from simulator.prometheus import SimulatedPrometheus
 from simulator.services import policy_file
 from tests.scenarios.combinations.installation import Installation
 from tests.scenarios.combinations.setups import Setup
-from tests.scenarios.consolidation.handover import QUICK, SpareNode
+from tests.scenarios.consolidation.closing import QUICK, SpareNode
 from tests.scenarios.drains.views import Desk
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 from tests.scenarios.settings import SOFT_SLO
 
 pytestmark = pytest.mark.slow
-RAIL = "work-in-progress"
+CHECK = "work-in-progress"
 IDLE, BUSY = 0.01, 2.5
 TWICE = {SURGE: "true"}  # a single worker needs this for its second copy
 
@@ -56,7 +56,7 @@ def test_a_busy_neighbour_of_a_slow_service_stays_until_it_opts_in():
         shop.uses("sidekiq", 4.5)
         shop.wait(420)
         assert shop.records() == []
-        assert '"sidekiq" in its name, image or command suggests work in progress' in shop.refusals[RAIL]
+        assert '"sidekiq" in its name, image or command suggests work in progress' in shop.refusals[CHECK]
 
         opt_in(shop, "sidekiq")
 
@@ -77,7 +77,7 @@ def test_soft_slo_leaves_a_busy_worker_that_misses_its_slo_until_it_opts_in():
         shop.use["worker"] = replace(shop.use["worker"], latency=0.03)
         shop.enforce(slos=[slo], rules=SOFT_SLO)
         shop.wait(420)
-        assert (shop.records(), RAIL in shop.refusals) == ([], True)
+        assert (shop.records(), CHECK in shop.refusals) == ([], True)
 
         opt_in(shop, "worker")
 
@@ -138,7 +138,7 @@ def test_a_plan_is_undone_if_the_worker_takes_a_task_while_its_replacement_start
         shop.wait(420)
 
         (record,) = shop.records()
-        assert (record.surge.phase, RAIL in record.surge.message) == (SurgePhase.UNDONE, True)
+        assert (record.surge.phase, CHECK in record.surge.message) == (SurgePhase.UNDONE, True)
         assert pod_names(shop, "worker") == original
 
 
@@ -212,7 +212,7 @@ def test_a_busy_worker_stays_on_a_node_whose_taint_it_does_not_tolerate(only_saf
         shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
         shop.enforce(eviction={"onlySafeMoves": only_safe_moves})
 
-        assert shop.until(lambda: RAIL in shop.refusals or shop.evicted(), 900)
+        assert shop.until(lambda: CHECK in shop.refusals or shop.evicted(), 900)
         assert shop.places("worker") == {"n1" if only_safe_moves else "n2": 1}
 
 
@@ -223,7 +223,7 @@ def test_a_namespace_lets_only_its_workers_with_several_replicas_surge():
         shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
         shop.enforce()
         shop.wait(240)
-        assert (shop.records(), "no Service selects it" in shop.refusals[RAIL]) == ([], True)
+        assert (shop.records(), "no Service selects it" in shop.refusals[CHECK]) == ([], True)
 
         namespace = shop.server.find("namespaces", "shop")
         shop.server.put(merged(namespace, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
@@ -310,7 +310,7 @@ def test_a_node_is_emptied_of_an_unmeasured_worker_only_if_it_opts_in(willing):
         site.run(120)
 
         assert ("worker" in site.evicted()) == (willing == "true")
-        assert (RAIL in site.report().staying_by_reason) == (willing == "false")
+        assert (CHECK in site.report().staying_by_reason) == (willing == "false")
 
 
 def test_explain_sees_the_work_before_a_pause_as_the_descheduler_does(monkeypatch):
@@ -332,4 +332,4 @@ def test_explain_sees_the_work_before_a_pause_as_the_descheduler_does(monkeypatc
         assert "suggests work in progress, and it used up to 2." in " ".join(desk(command).split())
 
         shop.wait(300)
-        assert RAIL not in desk(command)
+        assert CHECK not in desk(command)

@@ -20,5 +20,5 @@ def install(shop, *, window="1m", rules=None):
     }
     shop.cluster.install(yaml.safe_dump(policy))
     shop.cluster.descheduler.on_cycle(
-        lambda result: shop.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
+        lambda result: shop.refusals.update({one.check: one.message for one in result.decisions if one.check})
     )

@@ -16,8 +16,8 @@ from sources.recordings.reading import read_recording
 from sources.recordings.recorder import MetricsServerSampler
 from tests import recordings
 from tests.builders import GIB
+from tests.scenarios.objectives.services import LINE, crowd, warnings
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
-from tests.scenarios.slo.services import LINE, crowd, warnings
 from tests.simulator.scenarios.trials import run, shipped
 from tests.sources.signals.metrics_server_fake import Metrics
 

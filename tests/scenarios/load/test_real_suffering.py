@@ -8,7 +8,7 @@ from simulator.loads import Profile
 from simulator.memory import MemoryProfile
 from sources.kube.custom_resources import decode_record
 from tests.builders import GIB
-from tests.scenarios.consolidation.handover import PINNED
+from tests.scenarios.consolidation.closing import PINNED
 from tests.scenarios.load.installing import wait
 from tests.scenarios.shop import Shop
 
@@ -31,7 +31,7 @@ def install(shop, source):
     }
     shop.cluster.install(yaml.safe_dump(policy))
     shop.cluster.descheduler.on_cycle(
-        lambda result: shop.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
+        lambda result: shop.refusals.update({one.check: one.message for one in result.decisions if one.check})
     )
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from bayplan.status.moves import describe_moves
-from descheduler.ledger import store
+from descheduler.records import store
 from policies.eviction.benefit import verdict_of
 from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.surges import SURGE

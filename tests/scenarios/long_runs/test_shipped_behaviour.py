@@ -13,16 +13,16 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 # For each file: a function that decides, a seed that must call it, and words by which the recording shows the decision.
 # When a file moves or a function is renamed, change it here; nothing else in the recording names them.
 DECISIONS = {
-    "policies/rules/slo/missed_objectives.py": ("_proposal", 200, "surging [objectives]"),
-    "policies/rules/slo/backoff.py": ("check_attempts", 200, "surging [objectives]"),
-    "policies/rules/slo/gain.py": ("CureGain.check_worth", 200, "surging [objectives]"),
+    "policies/rules/objectives/missed_objectives.py": ("_proposal", 200, "surging [objectives]"),
+    "policies/rules/objectives/backoff.py": ("check_attempts", 200, "surging [objectives]"),
+    "policies/rules/objectives/gain.py": ("CureGain.check_worth", 200, "surging [objectives]"),
     "policies/eviction/observed_namespaces.py": ("unlisted_proposals", 213, "observed [expectedOverload] blog/"),
     "policies/rules/balance/even_out.py": ("_proposal_for", 202, "surging [evenOut]"),
     "policies/rules/balance/skew.py": ("ReplicaSkew.surplus_on", 202, "an even share is"),
     "descheduler/cycle/stuck_nodes.py": ("_still_refused", 203, "cycle as before"),
     "descheduler/plans/pacing.py": ("SearchPace.note_no_move", 203, " solve {"),
     "policies/placement/steering.py": ("preference_for", 205, " steered left-"),
-    "policies/plans/purposes/unheld.py": ("PlaceUnheldPods.check_room", 205, '"trigger": "unheld"'),
+    "policies/plans/purposes/unreserved.py": ("PlaceUnreservedPods.check_room", 205, '"trigger": "unheld"'),
     "policies/plans/competing_pods.py": ("Contest.refusal", 205, "would take the room on n1 first"),
     "policies/buoyancy/risk_scores.py": ("_scores_by_cost", 208, " prioritize web-"),
     "extender/trackers/siblings.py": ("SiblingTracker.siblings_of", 208, " prioritize web-"),

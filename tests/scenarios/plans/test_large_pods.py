@@ -27,7 +27,7 @@ def test_a_pod_that_nearly_fills_a_node_is_seated(requests):
         assert shop.evicted() == ["small"]
 
 
-def test_a_congested_node_takes_the_pod_once_the_moves_have_cooled_it():
+def test_an_overloaded_node_takes_the_pod_once_the_moves_have_cooled_it():
     with RecommendedShop(nodes=2) as shop:
         shop.deploy("stays", "n1", uses=4.3, annotations=PINNED)
         shop.deploy("small", "n1", uses=3, spec=pod_spec(requests={"cpu": "3"}))

@@ -24,7 +24,7 @@ from sources.kube.report.consolidation import decode_consolidation
 from sources.kube.report.totals import decode_daily_totals
 from sources.policy_file import PolicyFile
 from tests.raw import raw_dump
-from tests.scenarios.consolidation.handover import rights_with
+from tests.scenarios.consolidation.closing import rights_with
 from tests.scenarios.recommended import PINNED, RecommendedShop, pod_spec
 from tests.scenarios.steering.site import SHIPPED
 
@@ -176,7 +176,7 @@ def test_no_plan_fails_while_a_replica_lacks_the_new_list(teams):
     assert len(teams.plans()) == 1, [one.reason for one in teams.plans()]
 
 
-def test_observed_records_leave_a_real_plan_its_room_in_the_ledger(tmp_path):
+def test_observed_records_leave_a_real_plan_its_room_in_the_records(tmp_path):
     with _Teams(tmp_path) as teams:
         teams.scatter()
         teams.start("shop", eviction={"maxRecords": 1})

@@ -13,7 +13,7 @@ from simulator import services
 from simulator.cluster import deployment
 from simulator.prometheus import simulated_reader
 from simulator.services import OWN, policy_file
-from tests.scenarios.consolidation.handover import rights_with
+from tests.scenarios.consolidation.closing import rights_with
 from tests.scenarios.recommended import EVICTED_FIRST
 from tests.scenarios.shop import Shop
 

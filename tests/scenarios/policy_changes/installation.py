@@ -136,7 +136,7 @@ class Installation(RecommendedShop):
             "policy": last_cycle.policy_hash,
             "state": (last_cycle.status.state, last_cycle.status.cause),
             "troubles": last_cycle.troubles,
-            "decisions": {(decision.kind, decision.rule, decision.node, decision.rail) for decision in decisions},
+            "decisions": {(decision.kind, decision.rule, decision.node, decision.check) for decision in decisions},
             "moves": {(record.rule, record.node, record.state) for record in self.records()},
             "places": {app: self.places(app) for app in self.use},
             "/readyz": {"ready": ready} | _without(details, "prometheus", "plans"),

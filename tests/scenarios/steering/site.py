@@ -99,5 +99,5 @@ class SteeredSite(Stage):
         return sorted(pod["spec"].get("nodeName", "") for pod in self.pods(app))
 
     def refusals(self):
-        """Return the last cycle's messages by rail."""
-        return {one.rail: one.message for one in self.cycles[-1].decisions}
+        """Return the last cycle's messages by safety check."""
+        return {one.check: one.message for one in self.cycles[-1].decisions}

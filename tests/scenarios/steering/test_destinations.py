@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.scenarios.consolidation.handover import PINNED, QUICK, SpareNode
+from tests.scenarios.consolidation.closing import PINNED, QUICK, SpareNode
 from tests.scenarios.settings import FOR_LOAD
 
 pytestmark = pytest.mark.slow

@@ -81,7 +81,7 @@ def test_memory_move_surges_if_the_quicker_eviction_would_land_badly(site):
     (record,) = site.run_until(site.records, within=600)
 
     assert (record.rule, record.destination, record.surge is not None) == ("memory", "calm", True)
-    assert "unsafe-landing" not in {one.rail for cycle in site.cycles for one in cycle.decisions}
+    assert "unsafe-landing" not in {one.check for cycle in site.cycles for one in cycle.decisions}
 
 
 def misplace_a_pod_that_follows_the_miner(site, *, uses, wish=None):

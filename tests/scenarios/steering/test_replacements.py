@@ -84,7 +84,7 @@ def relieve(cluster, profile=None):
     fill(cluster, "n1", 0.1, app="hog")
     install(cluster, profile=profile, signals=signals)
     messages = []
-    cluster.descheduler.on_cycle(lambda result: messages.extend(one.message for one in result.decisions if one.rail))
+    cluster.descheduler.on_cycle(lambda result: messages.extend(one.message for one in result.decisions if one.check))
     cluster.run(20.0)
     return "\n".join(messages)
 

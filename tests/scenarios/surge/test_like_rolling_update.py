@@ -42,11 +42,11 @@ def test_a_plan_outlasts_the_longer_wait():
 
 
 @pytest.mark.parametrize(
-    ("enabled", "path", "rail"), [(False, "/run", "ready-floor"), (True, "/drafts", "local-storage")]
+    ("enabled", "path", "check"), [(False, "/run", "ready-floor"), (True, "/drafts", "local-storage")]
 )
-def test_it_stays_without_the_setting_or_with_another_empty_dir(enabled, path, rail):
+def test_it_stays_without_the_setting_or_with_another_empty_dir(enabled, path, check):
     with RecommendedShop(nodes=2) as shop:
         overload(shop, path, eviction={"likeRollingUpdate": enabled})
 
-        assert shop.until(lambda: rail in shop.refusals, 600)
+        assert shop.until(lambda: check in shop.refusals, 600)
         assert shop.records() == []

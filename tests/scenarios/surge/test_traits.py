@@ -5,7 +5,7 @@ import pytest
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import merged
-from tests.scenarios.consolidation.handover import PINNED
+from tests.scenarios.consolidation.closing import PINNED
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.recommended import EVICTED_FIRST

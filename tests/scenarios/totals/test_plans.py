@@ -4,7 +4,7 @@ import pytest
 
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import deployment, node
-from tests.scenarios.consolidation.handover import SpareNode
+from tests.scenarios.consolidation.closing import SpareNode
 from tests.totals import totals_in
 
 pytestmark = pytest.mark.slow

@@ -14,7 +14,7 @@ import numpy as np
 from policies.model.policy import adaptive_queries, rate_window, with_rate_windows
 from simulator.prometheus import LATENCY, SimulatedPrometheus, series_of
 from sources.prometheus.responses import DateHeader, QueryRefused, Series, SourceTimedOut
-from sources.signals.slo.latency_queries import RANGE_LABEL, title_of
+from sources.signals.objectives.latency_queries import RANGE_LABEL, title_of
 from tests.simulator.monitoring.network import TIMEOUT, Loss
 
 _PROBE = "vector(1)"

@@ -10,7 +10,7 @@ from simulator.clock import ManualClock
 from simulator.replay.trial import ReplayTrial
 from sources.recordings.recorder import PrometheusSampler
 from tests.builders import NOW, make_workload
-from tests.goals import LINE, ConstantIstio
+from tests.latency_objectives import LINE, ConstantIstio
 from tests.recordings import PODS, VALUES, cluster, policy, record
 
 pytestmark = pytest.mark.slow

@@ -53,7 +53,7 @@ def replay(recording, **changes):
         outcome=outcome,
         signal=signal,
         nodes={pod.name: pod.node for pod in pods if not pod.terminating},
-        rails={rail for _, rail in outcome.refusals},
+        checks={check for _, check in outcome.refusals},
     )
 
 
@@ -97,7 +97,7 @@ def test_a_recorded_template_protects_its_pods(file, masked):
     state = replace(cluster(), templates={template.controller_uid: template})
     found = replay(record(file, state, masked=masked))
 
-    assert (found.rails, found.outcome.evictions) == ({"template"}, [])
+    assert (found.checks, found.outcome.evictions) == ({"template"}, [])
 
 
 @pytest.mark.slow
@@ -128,7 +128,7 @@ def test_a_surge_that_is_given_back_leaves_the_recorded_pod(file):
 def test_a_recorded_strategy_forbids_the_surge(file):
     found = replay(record(file, surging(recreate=True)), eviction={"surge": {"enabled": True}})
 
-    assert (found.rails, found.outcome.evictions) == ({"ready-floor"}, [])
+    assert (found.checks, found.outcome.evictions) == ({"ready-floor"}, [])
 
 
 def budget(allowed):
@@ -136,7 +136,7 @@ def budget(allowed):
 
 
 @pytest.mark.parametrize(
-    ("state", "rails"),
+    ("state", "checks"),
     [
         (cluster(pdbs=budget(1)), set()),
         (cluster(pdbs=budget(0)), {"pdb"}),
@@ -146,10 +146,10 @@ def budget(allowed):
     ],
 )
 @pytest.mark.expects_blind("could not be read during the recording")
-def test_what_protected_a_pod_protects_it_in_the_replay(file, state, rails):
+def test_what_protected_a_pod_protects_it_in_the_replay(file, state, checks):
     found = replay(record(file, state))
 
-    assert (found.rails, len(found.outcome.evictions)) == (rails, 0 if rails else 1)
+    assert (found.checks, len(found.outcome.evictions)) == (checks, 0 if checks else 1)
 
 
 def test_earlier_evictions_use_up_budgets(file):
@@ -158,14 +158,14 @@ def test_earlier_evictions_use_up_budgets(file):
     recording = replace(recording, snapshot=replace(recording.snapshot, records=(earlier,)))
     found = replay(recording, eviction={"limits": [{"scope": "cluster", "max": 1, "window": "10m"}]})
 
-    assert (found.rails, found.outcome.evictions) == ({"limits"}, [])
+    assert (found.checks, found.outcome.evictions) == ({"limits"}, [])
 
 
 def test_a_node_without_samples_is_not_taken_for_idle(file):
     recording = record(file, cluster(), values=VALUES | {"node_cpu": {"n1": 1.2, "n3": 0.8}})
     found = replay(recording, signals={"minCoverage": "50%"})
 
-    assert (found.rails, found.outcome.evictions) == ({"no-useful-move"}, [])
+    assert (found.checks, found.outcome.evictions) == ({"no-useful-move"}, [])
 
 
 @pytest.mark.expects_blind("Ready nodes have fresh signals")
@@ -265,6 +265,6 @@ def test_a_listed_namespace_is_enrolled_if_the_policy_says_so(file, masked):
     recording = record(file, replace(cluster(pods), namespace_labels={"default": {}}), past=15, masked=masked)
     scope = {"schedulerNames": ["bayplan-scheduler"]}
 
-    assert replay(recording, scope=scope).rails == {"scope"}
+    assert replay(recording, scope=scope).checks == {"scope"}
     (eviction,) = replay(recording, scope=scope | {"enrolment": True}).outcome.evictions
     assert eviction.verification.node == [*recording.snapshot.cluster.nodes][1]

@@ -73,7 +73,7 @@ def test_without_surges_an_ordinary_cluster_is_left_alone():
     outcome = run(trial)
 
     assert outcome.evictions == []
-    assert {rail for _, rail in outcome.refusals} == {"ready-floor"}
+    assert {check for _, check in outcome.refusals} == {"ready-floor"}
     assert all(call.user != "descheduler" for call in trial.cluster.server.calls.of("patch", "pods"))
 
 

@@ -87,7 +87,7 @@ def test_after_errors_a_pod_backs_off_for_longer_and_longer(api, clock):
     assert tried == [0, 2, 5, 10, 19, 30, 41]  # 1, 2, 4, 8, 10, 10 s, each up to the end of its second
 
 
-def test_the_shipped_one_keeps_pods_off_a_congested_node(api):
+def test_the_shipped_one_keeps_pods_off_an_overloaded_node(api):
     state = make_state([make_standing("n1", -0.5), make_standing("n2", 0.5)])
     extender = WsgiExtender(app=create_app(ExtenderHandler(state), RequestMetrics()))
     api.put(raw_node("n1"), raw_node("n2", cpu=1000), raw_pod("p", node=None))

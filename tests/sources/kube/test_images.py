@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.eviction.rails.versions import runs_other_version
+from policies.eviction.checks.versions import runs_other_version
 from sources.kube.decode.images import decode_version
 from tests.builders import make_pod
 

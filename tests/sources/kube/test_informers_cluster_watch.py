@@ -173,7 +173,7 @@ def test_listener_sees_one_change_at_a_time(api: ApiServer, watching: Watching) 
     assert [(change.before, change.after.name) for change in pods] == [(None, "web-0"), (None, "web-1")]
 
 
-def test_extender_sees_lean_pods_the_ledger_and_the_leader(api: ApiServer, watching: Watching) -> None:
+def test_extender_sees_lean_pods_the_records_and_the_leader(api: ApiServer, watching: Watching) -> None:
     record = EvictionRecord(
         name="u1", pod_uid="u1", pod="web-9", namespace="shop", node="n1", rule="buoyancy", reason="hot", at=NOW
     )

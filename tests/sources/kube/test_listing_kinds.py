@@ -32,9 +32,12 @@ def named(kind: WatchedKind[Any]) -> tuple[str, str]:
 
 
 def test_descheduler_may_watch_what_it_reads_and_nothing_else() -> None:
-    ledger = ("bayplan.dev", "evictionrecords")
+    record_list = ("bayplan.dev", "evictionrecords")
 
-    assert granted("descheduler-rbac.yaml") == {*(named(kind) for kind in DESCHEDULER_KINDS if not kind.needs), ledger}
+    assert granted("descheduler-rbac.yaml") == {
+        *(named(kind) for kind in DESCHEDULER_KINDS if not kind.needs),
+        record_list,
+    }
     assert granted("../components/devices/rbac.yaml") == {named(kind) for kind in DESCHEDULER_KINDS if kind.needs}
 
 

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.slo.evaluation import LiveBoundPods
+from policies.objectives.evaluation import LiveBoundPods
 from policies.values.index import ClusterIndex
 from simulator.clock import ManualClock
 from simulator.kube.objects import merged

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from policies.slo.latency_objectives import find_goals
+from policies.objectives.latency_objectives import find_objectives
 from policies.values import cluster
 from policies.values.cluster import PODS, WorkloadRef
 from policies.values.pods import LATENCY, Owner
@@ -18,7 +18,7 @@ from sources.kube.decode.controllers import (
 )
 from sources.kube.workloads import assemble_cluster, workload_of, workloads_of
 from tests.builders import make_pod
-from tests.goals import LINE, policy_with
+from tests.latency_objectives import LINE, policy_with
 from tests.sources.kube.raw import raw_owned
 
 
@@ -187,7 +187,7 @@ def test_cron_job_has_the_objective_of_its_newest_job(notes: dict[str, str], exp
 
     found = assemble_cluster({cluster.JOBS: jobs}, now=0.0, unreadable={}, skipped={})
 
-    assert [str(one.goal) for one in find_goals(found, policy_with()).values()] == expected
+    assert [str(one.latency) for one in find_objectives(found, policy_with()).values()] == expected
 
 
 def test_workload_of_a_kind_that_is_not_read_may_be_scaled_to_nothing() -> None:

@@ -18,18 +18,18 @@ import pytest
 
 from bench.loads.remote_write import encode_native, encode_samples, receiving_prometheus, write
 from controlplane.processes import RunSandbox
-from policies.model.objectives import parse_goal
-from policies.slo.latency_objectives import WorkloadGoal
+from policies.model.objectives import parse_objective
+from policies.objectives.latency_objectives import WorkloadObjective
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused
+from sources.signals.objectives.latency import LatencyReader
+from sources.signals.objectives.latency_queries import title_of
+from sources.signals.objectives.latency_readings import VALUE
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory
-from sources.signals.slo.latency import LatencyReader
-from sources.signals.slo.latency_queries import title_of
-from sources.signals.slo.latency_readings import VALUE
 from tests.backfilled import Undated
 from tests.builders import make_pod
-from tests.goals import LINE, policy_with
+from tests.latency_objectives import LINE, policy_with
 
 NOW = 1_740_000_000.0  # in the past, since Prometheus 3 refuses samples from the future
 OTEL = "http_server_request_duration_seconds"
@@ -156,9 +156,11 @@ class Store:
         """Return the reading of a workload in the namespace `shop`."""
         made = [make_pod(name, namespace="shop", uid=name, owner=None, labels={}) for name in pods or ["web-0"]]
         by_name = {str(pod): replace(pod, **{"created_at": NOW - 3600} | pod_fields) for pod in made}
-        goals = {f"shop/{workload}": WorkloadGoal(by_name, parse_goal(line))}
+        workload_objectives = {f"shop/{workload}": WorkloadObjective(by_name, parse_objective(line))}
         self.source.titles.clear()
-        return self._reader.read(goals, np.array([NOW + later - 15, NOW + later]), whole=True)[f"shop/{workload}"]
+        return self._reader.read(workload_objectives, np.array([NOW + later - 15, NOW + later]), whole=True)[
+            f"shop/{workload}"
+        ]
 
 
 def verdicts(reading, objective=0.25):

@@ -14,7 +14,7 @@ from sources.signals.promql.fallbacks import Fallbacks
 from sources.signals.promql.splitting import Splitter
 from sources.signals.reader import Inventory
 from tests.builders import NOW, make_node
-from tests.goals import policy_with
+from tests.latency_objectives import policy_with
 
 POLICY = policy_with(signals={"pinned": ["rateWindow"]})
 

@@ -13,7 +13,7 @@ from simulator.clock import ManualClock
 from sources.prometheus.responses import SourceUnreachable
 from sources.signals.combined import CombinedReader
 from sources.signals.reader import HistoryScope
-from tests.goals import LINE, ConstantIstio, annotated, inventory_for, policy_with
+from tests.latency_objectives import LINE, ConstantIstio, annotated, inventory_for, policy_with
 from tests.sources.kubelet.fake import Cgroup, FakeKubelet, FakeKubelets
 
 SLO = {"name": "errors", "selector": {}, "indicator": "pod_errors", "atMost": 1}
@@ -28,7 +28,7 @@ class Site:
         self.kubelets = FakeKubelets(FakeKubelet("n1", {"web": Cgroup(), "db": Cgroup(waits=0.01)}))
         self.prometheus = ConstantIstio({"web": 50}, {"pod_errors": {"web": 2}})
         scope = HistoryScope(
-            slo_evaluations=1, undecided=partial(undecided, cluster=CLUSTER, records=(), policy=POLICY)
+            objective_evaluations=1, undecided=partial(undecided, cluster=CLUSTER, records=(), policy=POLICY)
         )
         inventory = partial(inventory_for, CLUSTER, POLICY, history=scope)
         load = self.kubelets.reader(inventory, POLICY)

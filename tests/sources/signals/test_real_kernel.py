@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from policies.rules.analysis import analyse_signals, with_pod_use
-from policies.rules.load import overloaded_nodes
+from policies.rules.load import saturated_nodes
 from policies.values.resources import Resources, whole
 from policies.values.signals import ResourceReadings
 from sources.kubelet.client import Endpoint
@@ -21,7 +21,7 @@ from sources.signals.reader import Inventory
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.buoyancy.histories import make_grid, make_history, make_times
 from tests.policies.preset_queries import policy
-from tests.policies.rules.worlds import make_policy, rails, steady
+from tests.policies.rules.worlds import checks, make_policy, steady
 from tests.promtool import run_promtool
 from tests.sources.kubelet.fake import POLICY
 from tests.sources.signals.kernel_samples import FOLDER, NODE, SPAN, as_input
@@ -84,10 +84,10 @@ def test_the_throttled_pod_explains_its_nodes_pressure():
         cluster, history, records=(), policy=make_policy("cpu", signal={"pressure": "q", "gate": 0.6})
     )
 
-    assert rails(overloaded_nodes.propose(with_pod_use(seen, {"cpu": use}))) == ["own-limit"]
+    assert checks(saturated_nodes.propose(with_pod_use(seen, {"cpu": use}))) == ["own-limit"]
     assert sorted(waits.use.values[:, -1]) == pytest.approx([0.28, 0.81], abs=0.05)
     measured = replace(seen, pod_pressure=replace(waits, times=make_times(1)))
-    assert rails(overloaded_nodes.propose(with_pod_use(measured, {"cpu": use}))) == ["own-limit"]
+    assert checks(saturated_nodes.propose(with_pod_use(measured, {"cpu": use}))) == ["own-limit"]
 
 
 @pytest.mark.parametrize("story", EXPECTED)

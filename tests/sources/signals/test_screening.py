@@ -18,7 +18,7 @@ from sources.signals.queries import with_offset
 from sources.signals.reader import HistoryScope, Inventory
 from tests.backfilled import Undated, prometheus_with
 from tests.builders import GIB, NOW, make_cluster, make_node
-from tests.goals import policy_with
+from tests.latency_objectives import policy_with
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]
 SCRAPES, STEPS = range(-303, 420, 15), range(0, 420, 15)
@@ -116,7 +116,9 @@ def nodes():
 @pytest.fixture
 def screening(policy, source, nodes):
     needs = partial(undecided, cluster=CLUSTER, records=(), policy=policy)
-    inventory = Inventory(nodes=nodes, history=HistoryScope(slo_evaluations=1, undecided=needs, moving={"calm-9"}))
+    inventory = Inventory(
+        nodes=nodes, history=HistoryScope(objective_evaluations=1, undecided=needs, moving={"calm-9"})
+    )
     with closing(NarrowingReader(policy, source, lambda: inventory)) as reader:
         yield reader
 
@@ -150,10 +152,10 @@ def test_the_descheduler_finds_the_same_lasting_trouble(policy, screening, exact
             analyse_signals(replace(CLUSTER, now=NOW + at), one, records=(), policy=policy).contention
             for one in (screening.history(NOW + at, span=policy.history_span), exact[at])
         )
-        assert (ours.hot, ours.troubled) == (theirs.hot, theirs.troubled), at
+        assert (ours.hot, ours.recovering) == (theirs.hot, theirs.recovering), at
         np.testing.assert_allclose(ours.saturation.scores[ours.trouble], theirs.saturation.scores[ours.trouble])
 
-    assert {"cpu-jumps", "memory-jumps-60"} <= ours.troubled
+    assert {"cpu-jumps", "memory-jumps-60"} <= ours.recovering
 
 
 def test_between_surveys_neither_a_calm_node_nor_the_past_is_asked_for(policy, screening, source):
@@ -235,7 +237,9 @@ def test_a_packed_cluster_is_asked_once_a_step_and_not_screened(screening, sourc
 def test_a_query_that_depends_on_its_start_is_asked_over_the_whole_span(policy, source):
     io = {"node": "vector(0) + 0 * scalar(up @ start())"}
     own = policy_with(signals={"resources": {"io": io}, "pinned": ["rateWindow"]})
-    scope = HistoryScope(slo_evaluations=1, undecided=partial(undecided, cluster=CLUSTER, records=(), policy=policy))
+    scope = HistoryScope(
+        objective_evaluations=1, undecided=partial(undecided, cluster=CLUSTER, records=(), policy=policy)
+    )
     with closing(NarrowingReader(own, source, lambda: Inventory(nodes=CLUSTER.nodes, history=scope))) as reader:
         reader.history(NOW, span=own.history_span)
 

@@ -23,7 +23,7 @@ from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator, serve_requests
 from tests.builders import make_pod
 from tests.sources.http_fake import HttpFake, Reply
-from tests.sources.signals.slo_policies import policy_with, slo
+from tests.sources.signals.objective_policies import policy_with, slo
 from tests.sources.signals.source_fake import AT, FakeSource
 from tests.sources.waiting import eventually
 

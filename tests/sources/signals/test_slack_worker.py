@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.buoyancy.contention import Trigger
-from policies.slo.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit
+from policies.objectives.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit
 from sources.signals.slack_worker import SlackColumns
 
 AT = 1_800_000_000.0

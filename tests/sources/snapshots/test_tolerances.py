@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from policies.rules.slo.backoff import service_keys
+from policies.rules.objectives.backoff import service_keys
 from policies.scope import workload_of
 from policies.values.pods import LATENCY
 from policies.values.tolerances import CurvePoint, Service, Tolerances
-from sources.kube.report.slo_limits import TOLERANCES, encode_tolerances
+from sources.kube.report.objective_limits import TOLERANCES, encode_tolerances
 from sources.snapshots.masking import mask
 from sources.snapshots.reading import read_snapshot
 from sources.snapshots.snapshot import Snapshot, dump_snapshot, write_snapshot

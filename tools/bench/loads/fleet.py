@@ -23,7 +23,7 @@ from bench.loads.serving import serve
 from bench.loads.traits import holding_record, old_records, with_traits
 from bench.population import ClusterSize
 from controlplane.objects import Object
-from descheduler.ledger.store import OBSERVED_PREFIX, PERIOD_LABEL
+from descheduler.records.store import OBSERVED_PREFIX, PERIOD_LABEL
 
 PODS_PER_NODE: Final = 30
 CORES: Final = 32
@@ -53,7 +53,7 @@ def node_of(pod: int) -> int:
 
 
 def is_hot(node: int) -> bool:
-    """Return whether a node is oversubscribed. Their spacing is uneven, so that they hold different workloads."""
+    """Return whether a node is saturated. Their spacing is uneven, so that they hold different workloads."""
     return node % HOT_EVERY == node // HOT_EVERY % HOT_EVERY
 
 
@@ -152,7 +152,7 @@ class FleetHandler(KubeHandler):
     _lock = threading.Lock()
 
     @classmethod
-    def fill_ledger(cls, records: Iterable[Object]) -> None:
+    def fill_records(cls, records: Iterable[Object]) -> None:
         """Store the records of earlier moves."""
         for one in records:
             name, at = one["metadata"]["name"], population.stamp(one["status"]["endedAt"])
@@ -176,7 +176,7 @@ class FleetHandler(KubeHandler):
             super().respond()
         elif self.place == HOLD:
             with self._lock:
-                self.fill_ledger(holding_record(node, now=time.time()) for node in range(sizes.nodes) if is_hot(node))
+                self.fill_records(holding_record(node, now=time.time()) for node in range(sizes.nodes) if is_hot(node))
             self.answer({})
         elif self.place == MOVES:
             with self._lock:
@@ -265,6 +265,6 @@ if __name__ == "__main__":
     _given = _parser.parse_args()
     _sizes = sizes_of(_given.nodes)
     FleetHandler.world = Fleet(_sizes, rate=_sizes.pods * _EVENTS_PER_POD)
-    FleetHandler.fill_ledger(old_records(_given.records, _sizes, now=time.time()))
+    FleetHandler.fill_records(old_records(_given.records, _sizes, now=time.time()))
     FleetHandler.world.encode_pods()
     serve(FleetHandler, _given.port)

@@ -21,9 +21,9 @@ import orjson
 
 from bench.loads.serving import Handler, serve
 from policies.model.objectives import RANGES
+from sources.signals.objectives.latency_queries import RANGE_LABEL, title_of
 from sources.signals.promql.screening_queries import lighter_form
 from sources.signals.queries import without_any_value
-from sources.signals.slo.latency_queries import RANGE_LABEL, title_of
 
 _HEAD = '{"status":"success","data":{"resultType":"%s","result":['
 _AS_TIMESTAMP = re.compile(r"time\(\) - \(\n(.*)\n\)", re.DOTALL)

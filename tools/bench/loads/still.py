@@ -59,7 +59,7 @@ def main() -> None:
     cluster = StillCluster(nodes=saved["nodes"], pods=saved["pods"], workloads=saved["workloads"])
     cluster.encode_pods()
     FleetHandler.world = cluster
-    FleetHandler.fill_ledger(old_records(saved["records"], cluster.population, now=time.time()))
+    FleetHandler.fill_records(old_records(saved["records"], cluster.population, now=time.time()))
     serve(FleetHandler, given.port)
 
 

@@ -6,7 +6,7 @@ from typing import Final
 from bench import population
 from bench.population import ClusterSize
 from controlplane.objects import Object
-from descheduler.ledger.store import OBSERVED_PREFIX, PERIOD_LABEL, period_at
+from descheduler.records.store import OBSERVED_PREFIX, PERIOD_LABEL, period_at
 from launching.cluster_objects import OWN
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Benefit, EvictionRecord, Landing, RecordState, Verdict, Verification, as_evidence
@@ -14,7 +14,7 @@ from policies.values.pods import LATENCY
 from sources.kube.custom_resources import encode_record
 
 OBJECTIVE: Final = "p99 <= 250ms"
-FULL_LEDGER: Final = 4_500  # at `eviction.maxRecords`, 5,000, nothing would move
+FULL_RECORDS: Final = 4_500  # at `eviction.maxRecords`, 5,000, nothing would move
 _OBJECTIVE_EVERY: Final = 25
 _HOUR: Final = 3600.0
 

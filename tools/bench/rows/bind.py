@@ -196,7 +196,7 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
 
 def _grant_extenders_rights(plane: ControlPlane) -> Path:
     """Return a kubeconfig of the extender's account, with the shipped roles and the fenced right to nominate."""
-    names = ("common/extender-rbac.yaml", "common/reach-fence.yaml", "components/extender-nominate")
+    names = ("common/extender-rbac.yaml", "common/reach-admission-policy.yaml", "components/extender-nominate")
     plane.kubectl("apply", *(f"--filename={FILES / name}" for name in names))
     return plane.kubeconfig("bayplan-extender", plane.service_account_token(OWN, "bayplan-extender"))
 

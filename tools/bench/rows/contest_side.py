@@ -75,7 +75,7 @@ def _saved_cluster(contest: Contest) -> Object:
         "nodes": [_ready_node(contest, number) for number in range(contest.sizes.nodes)],
         "pods": [_running_pod(contest, number, created=created) for number in range(contest.sizes.pods)],
         "workloads": contest.sizes.workloads,
-        "records": traits.FULL_LEDGER if contest.as_installed else 0,
+        "records": traits.FULL_RECORDS if contest.as_installed else 0,
     }
 
 

@@ -1,6 +1,6 @@
 """Row `cycle`: the descheduler and its peer, as loops and as single runs, on 1,000 nodes and 10,000 running pods.
 
-Five nodes are oversubscribed for long enough. The pods of one of them fit nowhere else, so that every cycle looks for
+Five nodes are saturated for long enough. The pods of one of them fit nowhere else, so that every cycle looks for
 room on all nodes in vain; those of the others are chosen in the first cycles and counted (observe mode). The
 pods of these nodes also request 78% of their CPUs, so that the peer has the same nodes to relieve.
 """
@@ -155,7 +155,7 @@ def run_contest(
         _fill(plane, crowd, contest)
         settled = time.monotonic() + _SETTLED
         if contest.as_installed:
-            _fill_ledger(plane, crowd, contest.sizes)
+            _fill_records(plane, crowd, contest.sizes)
         time.sleep(max(0.0, settled - time.monotonic()))
         return _take_turns(stage, plane, contest, binary)
 
@@ -195,9 +195,9 @@ def _fill(plane: ControlPlane, crowd: BulkCreator, contest: Contest) -> None:
     plane.programs["kwok"].stop()  # pods stay Running, and this frees CPU for the descheduler
 
 
-def _fill_ledger(plane: ControlPlane, crowd: BulkCreator, sizes: ClusterSize) -> None:
+def _fill_records(plane: ControlPlane, crowd: BulkCreator, sizes: ClusterSize) -> None:
     """Store the records of moves from 46 to 2 hours ago."""
-    records = [*traits.old_records(traits.FULL_LEDGER, sizes, now=time.time())]
+    records = [*traits.old_records(traits.FULL_RECORDS, sizes, now=time.time())]
     for record in records:
         record["metadata"]["labels"][_EARLIER] = "true"
     crowd.each(records, lambda api, record: api.create(records_path(cluster_objects.OWN), record))

@@ -113,7 +113,7 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float) -> _Load:
     """Run both extenders and the loop, and then the CronJob twice. Its first run has to read the history."""
     load, until = _Load(nodes=nodes, seconds=seconds), time.time() + seconds + 540 + nodes / 4
     with (
-        stage.module("fleet", f"--nodes={nodes}", f"--records={traits.FULL_LEDGER}", ready="/api/v1/nodes?limit=1"),
+        stage.module("fleet", f"--nodes={nodes}", f"--records={traits.FULL_RECORDS}", ready="/api/v1/nodes?limit=1"),
         receiving_prometheus(stage.run, f"prometheus-{nodes}") as prometheus,
         counting_proxy(prometheus.url, load.queries) as proxy,
     ):

@@ -106,7 +106,7 @@ def _cluster(stage: BenchEnvironment, nodes: int) -> Iterator[str]:
     """Start the stand-ins, and yield the policy."""
     policy = yaml.safe_dump(fleet.policy(stage.url("prometheus")))
     answers = policies.stub_answers(policy, _series(fleet.sizes_of(nodes)), _draw, seed=stage.seed)
-    options = f"--nodes={nodes}", f"--records={traits.FULL_LEDGER}"
+    options = f"--nodes={nodes}", f"--records={traits.FULL_RECORDS}"
     with stage.module("fleet", *options, ready="/api/v1/nodes?limit=1"), stage.prometheus(answers):
         yield policy
 

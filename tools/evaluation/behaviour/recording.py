@@ -160,8 +160,8 @@ class Recording:
         lines = [f"state {result.status}"]
         for one in result.decisions:
             subject = f"{one.kind} [{one.rule}] {one.pod or one.workload} {one.node} -> {one.destination}"
-            lines.append(f"{subject} ({one.reason or one.trouble}) {one.rail}: {one.message}")
-            self.occurred.update([f"refusal: {one.rail}"] if one.rail else [])
+            lines.append(f"{subject} ({one.reason or one.trouble}) {one.check}: {one.message}")
+            self.occurred.update([f"refusal: {one.check}"] if one.check else [])
         for line in ["cycle as before"] if lines == self._last_cycle else lines:
             self._note(line)
         self._last_cycle = lines

@@ -144,7 +144,7 @@ def _crowd_out_a_large_pod(stage: Stage, dice: random.Random) -> None:
     stage.deploy("fixed", others, cores=5, uses=0.1, pinned=True)
 
 
-def unheld(stage: Stage, dice: random.Random) -> None:
+def unreserved(stage: Stage, dice: random.Random) -> None:
     """No extender holds the room that a plan frees, and a rival comes that may take it."""
     _crowd_out_a_large_pod(stage, dice)
     _install(stage, "webhook")
@@ -249,7 +249,7 @@ SCENES: Final[Sequence[Scene]] = (
     evening,
     stuck,
     steered,
-    unheld,
+    unreserved,
     seated,
     drained,
     burst,

@@ -39,7 +39,7 @@ _NO_OBJECTIVES: Final[Raw] = {"objectives": {"namespaces": []}}
 class PolicyVariant:
     """kube-scheduler alone, with the oracle, or with Bayplan.
 
-    The merge patches apply to the preset `paper`, where `slos` patches the one SLO, or to the `shipped` preset.
+    The merge patches apply to the preset `paper`, where `slos` patches the one objective, or to the `shipped` preset.
     """
 
     bayplan: bool = False

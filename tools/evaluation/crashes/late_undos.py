@@ -6,8 +6,8 @@ from functools import partial
 from typing import Final
 
 from controlplane.observer import replica_set_of
-from descheduler.ledger.store import LedgerStore
 from descheduler.moves.surge.undo import Undoer
+from descheduler.records.store import RecordStore
 from policies.values.controls import Pause
 from policies.values.surges import DELETION_COST
 from simulator.controllers.standard import set_ready
@@ -82,9 +82,9 @@ class LateUndos:
     def _give_back(self, _key: Key) -> None:
         """Do as the command does, beside a descheduler that goes on working."""
         api, clock = self._server.connect(GIVE_BACK), self._server.clock
-        ledger_store = LedgerStore(api, namespace=OWN, writer="", clock=clock)
+        record_store = RecordStore(api, namespace=OWN, writer="", clock=clock)
         Undoer(
-            api, ledger_store=ledger_store, clock=clock, namespace=OWN, leads=lambda: True, pause=lambda _: None
+            api, record_store=record_store, clock=clock, namespace=OWN, leads=lambda: True, pause=lambda _: None
         ).give_back_all("by hand")
 
     def _annotate(self, key: Key, annotations: Raw) -> None:

@@ -151,7 +151,7 @@ def _install(cluster: SimulatedCluster, scene: Scene) -> None:
     base = {"preset": PRESET} if scene.whole_preset else {"signals": {"source": "none"}}
     text = yaml.safe_dump({**head, **base, "drains": {"enabled": True, **scene.settings}})
     server, policy = cluster.server, policy_file(text)
-    server.put(_read("components/surge/fence")[0])
+    server.put(_read("components/surge/admission-policy")[0])
     if scene.whole_preset:
         cluster.install_extender(policy)
     cluster.admission = [

@@ -21,7 +21,7 @@ from evaluation.latency import arms, servers
 from evaluation.latency.clients import RequestGenerator, call, figures_of
 from evaluation.latency.priority import favoured
 from launching import cluster_objects
-from policies.rules.slo import soft_slo
+from policies.rules.objectives import soft_slo
 from policies.values.signals import Floats
 from sources.kube.custom_resources import records_path
 

@@ -1,6 +1,6 @@
 """Other tools restated for the fast model, and a rule that knows the future.
 
-Each follows its project's description. None has Bayplan's rails, and all leave protected workloads alone.
+Each follows its project's description. None has Bayplan's safety checks, and all leave protected workloads alone.
 """
 
 from dataclasses import dataclass

@@ -108,11 +108,11 @@ class _History:
         self._clock.call_after(self._scraper.interval, self._keep_sampling)
 
     def _note_refusals(self, result: Any) -> None:  # noqa: ANN401  # naming its class would tie this to a module
-        urgent = (one for one in result.decisions if one.rule in _URGENT_RULES and one.rail not in {"", "veto"})
-        refused = {(one.rule, str(one.node), one.rail): f"{one.pod or 'any pod'}: {one.message}" for one in urgent}
-        for rule, node, rail in refused.keys() - self._refused:
+        urgent = (one for one in result.decisions if one.rule in _URGENT_RULES and one.check not in {"", "veto"})
+        refused = {(one.rule, str(one.node), one.check): f"{one.pod or 'any pod'}: {one.message}" for one in urgent}
+        for rule, node, check in refused.keys() - self._refused:
             self.story.append(
-                (self._clock.now(), f"{rule} on {node} is refused by {rail} for {refused[rule, node, rail]}")
+                (self._clock.now(), f"{rule} on {node} is refused by {check} for {refused[rule, node, check]}")
             )
         self._refused = set(refused)
 

@@ -48,15 +48,15 @@ class Risks:
     def _sample(self) -> None:
         residents = _residents(self._server, self._demand)
         loads = _loads(residents, self._demand)
-        troubled = set()
+        recovering = set()
         for node, workloads in residents.items():
             has_objective = any(workload.has_objective for workload in workloads)
             if _is_too_busy(loads[node], has_objective=has_objective):
-                troubled.add(node)
+                recovering.add(node)
 
         self._recent_loads.append(loads)
-        self._recently_troubled.append(troubled)
-        self.was_any_node_at_risk |= bool(troubled)
+        self._recently_troubled.append(recovering)
+        self.was_any_node_at_risk |= bool(recovering)
         self._server.clock.call_after(_SAMPLE_SECONDS, self._sample)
 
 

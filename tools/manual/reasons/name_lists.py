@@ -6,7 +6,7 @@ from policies.model.loading import load_preset
 from policies.values import data_stores, state_signs
 from policies.values.gateways import GATEWAYS
 from policies.values.work_signs import WORDS_WITHOUT_PROBE, WORK_WORDS
-from sources.signals.slo.known_histograms import KNOWN_HISTOGRAMS
+from sources.signals.objectives.known_histograms import KNOWN_HISTOGRAMS
 
 
 def sections() -> Iterator[str]:

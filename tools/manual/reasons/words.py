@@ -15,7 +15,7 @@ from manual.descriptions import (
     described_reasons,
     members,
 )
-from policies.eviction.rails.two_copies import Copies
+from policies.eviction.checks.two_copies import Copies
 from policies.placement.filter import TEXTS, Reason
 from policies.values.consolidation import StayReason
 from policies.values.drains import PassCause
@@ -95,9 +95,9 @@ def _plans() -> Iterator[str]:
             "descheduler/plans/problem/node_bound_pods.py",
             "descheduler/plans/problem/partition.py",
             "policies/eviction/placeholders.py",
-            "policies/eviction/rails/order.py",
+            "policies/eviction/checks/order.py",
             "policies/plans/coming_room.py",
-            "policies/plans/unheld.py",
+            "policies/plans/unreserved.py",
             "policies/values/plans.py",
         )
     )

@@ -26,7 +26,7 @@ CHANGES = {
         setattr(site, "policy", policy()),
     ),
 }
-FENCE = raw_object(
+ADMISSION_POLICY = raw_object(
     "admissionregistration.k8s.io/v1",
     "ValidatingAdmissionPolicy",
     "bayplan-surge",
@@ -60,7 +60,7 @@ def is_controlled(pod):
 def undoer(site, process):
     return Undoer(
         site.server,
-        ledger_store=process.keeper,
+        record_store=process.keeper,
         clock=site.clock,
         namespace=OWN,
         leads=lambda: True,

@@ -10,7 +10,7 @@ from simulator.kube.objects import Failure
 from simulator.kube.rbac import Rights
 from tests.builders import make_pod
 from tests.descheduler.builders import WEB
-from tests.descheduler.moves.surge.steps import FENCE, owned_replica_set
+from tests.descheduler.moves.surge.steps import ADMISSION_POLICY, owned_replica_set
 from tests.descheduler.surging import surge_rights
 from tests.policies.drains.cases import POD, table
 from tests.raw import raw_object, raw_pod, raw_replica_set
@@ -36,7 +36,7 @@ CASES = {
 
 @pytest.fixture(autouse=True)
 def _installed(server):
-    server.put(owned_replica_set(), FENCE)
+    server.put(owned_replica_set(), ADMISSION_POLICY)
 
 
 @table(("given", "expected"), CASES)
@@ -65,7 +65,7 @@ def test_patch_is_tried_if_allowed_but_needed_only_to_enforce(server, clock, all
 
 
 @pytest.mark.parametrize("patching", [True, False])
-def test_fence_of_an_observer_does_not_change_its_prediction(server, clock, patching):
+def test_admission_policy_of_an_observer_does_not_change_its_prediction(server, clock, patching):
     server.put(raw_pod(labels=POD.labels))
     refusal = Failure(403, "Forbidden", "ValidatingAdmissionPolicy 'bayplan-reach' denied request")
     server.faults.add(Fail(refusal), method="PATCH")
@@ -77,7 +77,7 @@ def test_fence_of_an_observer_does_not_change_its_prediction(server, clock, patc
 
 @pytest.mark.parametrize(("patching", "cause"), [(True, CheckCause.API_ERROR), (False, None)])
 def test_surge_waits_for_the_admission_policy_unless_it_is_only_predicted(server, clock, patching, cause):
-    server.put(raw_pod(labels=POD.labels), FENCE | {"metadata": {"name": "bayplan-surge"}})
+    server.put(raw_pod(labels=POD.labels), ADMISSION_POLICY | {"metadata": {"name": "bayplan-surge"}})
 
     why = ObstacleFinder(server, clock=clock, namespace="own").find(POD, patching=patching)
 

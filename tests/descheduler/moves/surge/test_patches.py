@@ -10,7 +10,7 @@ from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT
 from sources.kube.api import ACCESS_PATH, Conflict
 from tests.builders import NOW, make_pod
-from tests.descheduler.moves.surge.steps import FENCE
+from tests.descheduler.moves.surge.steps import ADMISSION_POLICY
 from tests.policies.drains.cases import POD, make_hold
 from tests.raw import owner_reference, raw_deployment, raw_object, raw_pod, raw_replica_set
 
@@ -114,7 +114,7 @@ def test_workload_stands_in_if_it_owns_the_replica_set(server, missing):
 
 @pytest.mark.parametrize("extended", [False, True])
 def test_drain_detaches_and_hides_a_pod_only_under_the_admission_policy(server, clock, extended):
-    server.put(raw_replica_set(replicas=0, app="other", owner=raw_deployment()), *[FENCE] * extended)
+    server.put(raw_replica_set(replicas=0, app="other", owner=raw_deployment()), *[ADMISSION_POLICY] * extended)
     put(server, annotations=None)
     starter = SurgeStarter(server, clock=clock, namespace="own", leads=lambda: True)
 

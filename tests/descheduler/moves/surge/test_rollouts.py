@@ -93,7 +93,7 @@ def test_the_right_to_list_them_is_needed():
     assert "rollouts could not be read" in why_it_stays(site)
 
 
-def test_the_right_to_list_them_does_not_replace_the_fence():
+def test_the_right_to_list_them_does_not_replace_the_admission_policy():
     site = rollout()
     site.server.remove("validatingadmissionpolicies", "bayplan-surge")
 

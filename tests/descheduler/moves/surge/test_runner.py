@@ -59,11 +59,11 @@ def test_conflicts_are_retried(move, conflicts, detached):
     assert move.start() is detached
 
 
-@pytest.mark.parametrize(("path", "rail"), [("*/services", "no-surge"), ("*/deployments*", "unreadable")])
-def test_nothing_is_prepared_on_an_earlier_read(move, path, rail):
+@pytest.mark.parametrize(("path", "check"), [("*/services", "no-surge"), ("*/deployments*", "unreadable")])
+def test_nothing_is_prepared_on_an_earlier_read(move, path, check):
     move.site.server.faults.add(Unconnected(), path=path, times=9)
 
-    assert move.mover.prepare(move.draft, move.candidate).rail == rail
+    assert move.mover.prepare(move.draft, move.candidate).check == check
 
 
 @pytest.mark.parametrize("ended", [False, True])
@@ -80,7 +80,7 @@ def test_ended_surge_or_former_leader_makes_no_request(move, ended):
 
 
 @pytest.mark.parametrize("change", [pause, veto, lambda move: setattr(move.process, "stopped", True)])
-def test_change_after_the_rails_were_asked_prevents_the_eviction(move, change):
+def test_change_after_the_checks_were_asked_prevents_the_eviction(move, change):
     assert (move.finish(lambda *_: change(move)), move.site.evictions()) == (SurgePhase.LANDED, [])
 
 

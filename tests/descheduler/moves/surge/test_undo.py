@@ -148,7 +148,7 @@ def test_without_an_eviction_or_a_cost_the_record_says_why_and_no_sibling_goes(m
     assert before <= names(site)
 
 
-def test_pod_that_a_fence_keeps_detached_goes_back_once_its_replica_set_is_retired():
+def test_pod_that_an_admission_policy_keeps_detached_goes_back_once_its_replica_set_is_retired():
     site, process, before, new = landed()
     refusal = Fail(Failure(403, "Forbidden", "ValidatingAdmissionPolicy 'bayplan-reach' denied request"))
     site.server.faults.add(refusal, method="POST", path="*/eviction", times=math.inf)

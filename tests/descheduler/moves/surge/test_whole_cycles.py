@@ -102,7 +102,7 @@ def test_pod_is_given_back_if_its_replacement_fails_and_the_workload_rests(node,
     (left,) = pods(site)
     assert left["metadata"]["uid"] == old["metadata"]["uid"]
     assert is_controlled(left)
-    assert (surge(site)["phase"], surge(site)["cause"], decision.rail) == ("Undone", cause, "failed-surge")
+    assert (surge(site)["phase"], surge(site)["cause"], decision.check) == ("Undone", cause, "failed-surge")
     assert site.evictions() == [list(site.records().values())[-1]["replacement"]["name"]]
 
 
@@ -119,7 +119,7 @@ def test_replica_set_that_cannot_create_ends_the_move_with_its_message():
     assert "exceeded quota: small" in surge(site)["message"]
 
 
-def test_replacement_that_turns_unready_after_the_rails_prevents_the_eviction():
+def test_replacement_that_turns_unready_after_the_checks_prevents_the_eviction():
     site, process = started()
     lose = Before(lambda: unready(site, pods(site)[1]))
     process.run(after=15)
@@ -165,7 +165,7 @@ def test_pod_is_given_back_at_once(change):
     assert is_controlled(pods(site)[0])
 
 
-def without_ledger(*, restart):
+def without_records(*, restart):
     site, process = started()
     site.server.faults.add(Fail(Failure(500, "InternalError", "no")), path="*/evictionrecords*", times=math.inf)
     if restart:
@@ -174,8 +174,8 @@ def without_ledger(*, restart):
 
 
 @pytest.mark.parametrize("restart", [False, True])
-def test_pause_gives_the_pod_back_without_the_ledger(restart):
-    site, process = without_ledger(restart=restart)
+def test_pause_gives_the_pod_back_without_the_records(restart):
+    site, process = without_records(restart=restart)
 
     CHANGES["paused"](site)
     process.run(after=1)
@@ -196,8 +196,8 @@ def test_record_that_is_deleted_during_a_single_run_leaves_no_pod_detached():
 @pytest.mark.slow
 @pytest.mark.parametrize("restart", [False, True])
 @pytest.mark.expects_blind("evictionrecords could not be read", "the cycle failed")
-def test_without_the_ledger_the_deadline_decides(restart):
-    site, process = without_ledger(restart=restart)
+def test_without_the_records_the_deadline_decides(restart):
+    site, process = without_records(restart=restart)
 
     process.run(after=60)
     before = layout(site)
@@ -301,7 +301,7 @@ def test_refusal_says_why_no_surge_was_possible_and_nothing_is_written(why):
 
     (decision,) = site.process().run().decisions
 
-    assert decision.rail == "ready-floor"
+    assert decision.check == "ready-floor"
     assert why in decision.message.partition("; its replacement cannot start first: ")[2]
     assert (pod_writes(site), site.records()) == ([], {})
 

@@ -146,7 +146,7 @@ def test_program_that_is_ready_only_as_the_leader_is_named_and_tried_ever_more_r
         assert later(site, 600).kind is DecisionKind.SURGING
         refusals += [later(site, 700), later(site, wait - 500)]
 
-    assert {one.rail for one in refusals} == {"ready-floor"}
+    assert {one.check for one in refusals} == {"ready-floor"}
     assert all("seems to be Ready only as the leader" in one.message for one in refusals)
     assert layout(site) == ["n1"]
 

@@ -21,8 +21,8 @@ class Surging(Site):
     def __init__(self, nodes=2, *, rollouts=False, **plan):
         eviction = {"surge": {"enabled": True}, "readyFor": "3s", "landingTimeout": "20s"}
         eviction["surge"]["argoRollouts"] = self.rollouts = rollouts
-        rails = {"minPodAge": "0s"} | plan.pop("eviction", {})
-        policy = make_policy(enforce=["*"], eviction=eviction, plan={"trigger": "periodic", "eviction": rails} | plan)
+        checks = {"minPodAge": "0s"} | plan.pop("eviction", {})
+        policy = make_policy(enforce=["*"], eviction=eviction, plan={"trigger": "periodic", "eviction": checks} | plan)
         self.fewest, self.most_detached, self.meanwhile = {}, 0, None
         self.broken_apps = set()
         super().__init__(policy=policy, rights=surge_rights())

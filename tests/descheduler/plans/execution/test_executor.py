@@ -134,7 +134,7 @@ def test_single_evictions_wait_only_until_a_plan_is_validated() -> None:
 
     def look() -> None:
         with process.gate.single() as refusal:
-            seen.append(None if refusal is None else refusal.rail)
+            seen.append(None if refusal is None else refusal.check)
 
     site.clock.call_after(0.5, look)
     in_phase(site, PlanPhase.EVICTING, look)

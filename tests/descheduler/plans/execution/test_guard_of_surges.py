@@ -1,4 +1,4 @@
-"""A plan's surge asks the rails again before it evicts."""
+"""A plan's surge asks the safety checks again before it evicts."""
 
 from tests.descheduler.plans.execution.surge_site import one_move
 from tests.raw import raw_object

@@ -133,7 +133,7 @@ def test_only_an_enforced_step_needs_the_lock(site, guard):
 
 def test_step_that_the_extender_steers_reserves_nothing(site, guard):
     assert evict(site, guard) is None
-    assert [one.reserved_for for one in guard.deps.ledger_store.read().records] == [None]
+    assert [one.reserved_for for one in guard.deps.record_store.read().records] == [None]
 
 
 def test_retry_reports_its_own_refusal(site, guard):
@@ -263,10 +263,10 @@ def test_pods_of_an_exchange_go_in_order_once_all_are_replaced(site, guard, monk
     def refusal(purpose, pod, **phases):
         run = Followed(requested_for(guard, purpose), monkeypatch, **phases)
         run.surges.advance()
-        return run.recheck(make_candidate(make_pod(pod)), guard.deps.ledger_store.read()).message
+        return run.recheck(make_candidate(make_pod(pod)), guard.deps.record_store.read()).message
 
-    by_the_rails = "the cluster does not show default/a as detached"
-    assert refusal("plan", "a") == refusal("exchange", "a", b="Landed") == by_the_rails
+    by_the_checks = "the cluster does not show default/a as detached"
+    assert refusal("plan", "a") == refusal("exchange", "a", b="Landed") == by_the_checks
     assert refusal("exchange", "a") == "the replacement of default/b is not Ready yet"
     assert refusal("exchange", "b", a="Landed") == "default/a is evicted first"
     abort(site)
@@ -304,7 +304,7 @@ def test_companion_follows_an_evicted_pod_at_once(guard, monkeypatch, then, expe
     assert run.calls[:3] == ["a", "b", "b evicted"]
 
 
-def test_companions_go_once_all_are_replaced_and_have_passed_the_rails(guard, monkeypatch):
+def test_companions_go_once_all_are_replaced_and_have_passed_the_checks(guard, monkeypatch):
     def refusals(vetoed="", **phases):
         monkeypatch.setattr(
             "descheduler.plans.execution.surges.last_refusal",
@@ -312,7 +312,7 @@ def test_companions_go_once_all_are_replaced_and_have_passed_the_rails(guard, mo
         )
         run = follow_together(guard, monkeypatch, **{"a": "Landed", "b": "Landed"} | phases)
         run.surges.advance()
-        found = (run.recheck(make_candidate(make_pod(pod)), guard.deps.ledger_store.read()) for pod in "aba")
+        found = (run.recheck(make_candidate(make_pod(pod)), guard.deps.record_store.read()) for pod in "aba")
         return [one and one.message for one in found]
 
     waits = "default/b leaves with it, and may not go yet"
@@ -343,7 +343,7 @@ def test_other_half_of_an_exchange_is_judged_by_new_load_and_with_this_surge(gua
     run = Followed(requested_for(guard, purpose), monkeypatch, b="Landed")
     run.surges.advance(guard.deps.reader.consistent())
 
-    assert run.recheck(make_candidate(make_pod("a")), guard.deps.ledger_store.read()) is None
+    assert run.recheck(make_candidate(make_pod("a")), guard.deps.record_store.read()) is None
     assert tuple(seen) == expected
 
 
@@ -359,6 +359,6 @@ def test_overloaded_target_is_no_objection_while_a_pod_is_yet_to_leave_it(guard,
     run = Followed(replace(guard, plan=make_plan(context.cluster, move=move)), monkeypatch)
     run.surges.advance()
 
-    refusal = run.recheck(make_candidate(pod), guard.deps.ledger_store.read())
+    refusal = run.recheck(make_candidate(pod), guard.deps.record_store.read())
 
     assert refusal == (None if waived else Refusal("no-headroom", "n2 is overloaded"))

@@ -69,7 +69,7 @@ def test_floor_of_plans_is_their_own() -> None:
     computed = result.computed
     assert computed is not None
     assert computed.built is not None
-    assert computed.built.fixed["uid-pod3-0"].rail == "ready-floor"
+    assert computed.built.fixed["uid-pod3-0"].check == "ready-floor"
 
 
 def test_standby_does_nothing() -> None:

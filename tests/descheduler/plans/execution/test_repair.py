@@ -82,7 +82,7 @@ def test_each_revision_is_validated_and_the_policy_limits_their_number(repairs):
         ("namespaces/default/pods/pod3-0", {"metadata": {"annotations": {VETO: "false"}}}, ("Aborted", 1)),
     ],
 )
-def test_a_target_that_fails_a_filter_is_repaired_but_the_refusal_of_a_rail_is_not(path, change, end):
+def test_a_target_that_fails_a_filter_is_repaired_but_the_refusal_of_a_check_is_not(path, change, end):
     site = overtaken(times=0)
     patch = partial(site.server.request, "PATCH", f"/api/v1/{path}", body=change, content_type=MERGE)
     in_phase(site, PlanPhase.INSTALLING, patch)

@@ -209,9 +209,9 @@ def test_a_single_replica_does_not_give_way_to_a_more_important_pod():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("rails", "expected"), [({}, None), (NO_FLOOR, [("move", "web")])])
-def test_without_the_right_to_patch_the_ordinary_rails_decide(rails, expected):
-    site = one_move(eviction=rails)
+@pytest.mark.parametrize(("checks", "expected"), [({}, None), (NO_FLOOR, [("move", "web")])])
+def test_without_the_right_to_patch_the_ordinary_checks_decide(checks, expected):
+    site = one_move(eviction=checks)
     site.rights = rights("descheduler")
 
     result = site.attempt()
@@ -330,7 +330,7 @@ def test_a_step_holds_the_lock_for_its_record_but_not_while_its_replacement_star
     site.meanwhile = claim
     site.server.faults.add(Before(claim), method="POST", path="*/evictionrecords")
 
-    assert (site.attempt().outcome, [one and one.rail for one in seen]) == ("Completed", ["plan-active", None])
+    assert (site.attempt().outcome, [one and one.check for one in seen]) == ("Completed", ["plan-active", None])
 
 
 def test_a_plan_that_makes_way_gives_its_pod_back_and_starts_no_cool_down():
@@ -348,7 +348,7 @@ def test_a_step_waits_for_the_cycles_claim_and_then_sees_its_record():
     lock, began = ExitStack(), []
 
     def claim():
-        site.leader.deps.ledger_store.write(
+        site.leader.deps.record_store.write(
             make_record("other", workload="other"), name="other", state=RecordState.INTENT
         )
         lock.close()

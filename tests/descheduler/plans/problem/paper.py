@@ -6,8 +6,8 @@ from typing import Any
 from descheduler.plans.problem.builder import BuiltProblem
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Assignment, Proof, Solution, doing_nothing
+from policies.eviction.checks.order import under_plan
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import under_plan
 from policies.model.plan import Plan as PlanPolicy
 from policies.model.plan import PlanEviction
 from policies.model.policy import Policy
@@ -20,8 +20,8 @@ TEMPLATE = Plan(name="plan-1", trigger="periodic", writer="descheduler-0")
 
 def make_policy(*, ready_floor: int = 0, age: float = 0.0, eviction: Any = None, **plan: Any) -> Policy:
     """Return a policy whose plans may move anybody."""
-    rails = PlanEviction(min_ready_replicas=ready_floor, min_pod_age=age, **(eviction or {}))
-    section = PlanPolicy(eviction=rails, **plan)
+    checks = PlanEviction(min_ready_replicas=ready_floor, min_pod_age=age, **(eviction or {}))
+    section = PlanPolicy(eviction=checks, **plan)
     return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), plan=section)
 
 

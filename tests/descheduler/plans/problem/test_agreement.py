@@ -28,7 +28,7 @@ def judged(built: BuiltProblem, assignment: Assignment) -> Refusal | None:
     plan = to_plan(built, solution(assignment), TEMPLATE)
     assert isinstance(plan, Plan)
     refusal = validate_plan(plan, built.context)
-    event("no refusal" if refusal is None else refusal.rail)
+    event("no refusal" if refusal is None else refusal.check)
     return refusal
 
 
@@ -40,7 +40,7 @@ def test_what_the_checker_accepts_is_valid(data: st.DataObject, cluster: Cluster
     refusal = judged(built, data.draw(answers(built.problem)))
 
     # Answers are drawn that are possible, be they of use or not.
-    assert refusal is None or refusal.rail == NO_GAIN
+    assert refusal is None or refusal.check == NO_GAIN
 
 
 @st.composite

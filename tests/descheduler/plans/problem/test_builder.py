@@ -132,7 +132,7 @@ def test_fixed_pods_are_taken_off_the_room_and_are_no_items() -> None:
     assert [pod.name for pod in built.pods] == ["web-0"]
     assert built.problem.sites[0].room == (700, 8 * GIB - 64 * 2**20, 109)
     assert built.problem.sites[0].allocatable == (1000, 8 * GIB, 110)
-    assert built.fixed["uid-agent"].rail == "bare"
+    assert built.fixed["uid-agent"].check == "bare"
 
 
 def test_a_node_over_its_capacity_has_negative_room() -> None:
@@ -268,4 +268,4 @@ def test_a_stateful_set_that_has_not_opted_in_stays_during_a_relief() -> None:
     context = with_database(stateful_sets_for_load="opt-in")
 
     assert build(context).fixed == {}
-    assert build(context, relief={"uid-web"}).fixed["uid-db-0"].rail == "stateful-set"
+    assert build(context, relief={"uid-web"}).fixed["uid-db-0"].check == "stateful-set"

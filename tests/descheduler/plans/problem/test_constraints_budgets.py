@@ -116,11 +116,11 @@ def test_the_ready_floor_holds_everybody_of_a_workload_that_would_fall_below_it(
     alone = build(make_situation(make_cluster(NODES, replicas(1)), policy))
     two = build(make_situation(make_cluster(NODES, replicas(2)), policy))
 
-    assert alone.fixed["uid-web-0"].rail == "ready-floor"
+    assert alone.fixed["uid-web-0"].check == "ready-floor"
     assert len(two.pods) == 2
 
 
-def test_a_limit_leaves_what_the_ledger_has_not_used() -> None:
+def test_a_limit_leaves_what_the_records_has_not_used() -> None:
     pods = [make_pod(f"w{at}", workload=f"w{at}") for at in range(4)]
     limits = (Limit(scope="node", max=3, window=600.0), Limit(scope="namespace", max=3, window=600.0))
 
@@ -155,7 +155,7 @@ def test_the_clusters_limit_and_the_ledgers_room_bound_the_whole_plan() -> None:
     assert build(make_situation(make_cluster(NODES, replicas(1)), few)).problem.max_disruptions == 2
 
 
-def test_a_full_ledger_and_a_used_up_cluster_limit_allow_no_disruption() -> None:
+def test_a_full_records_and_a_used_up_cluster_limit_allow_no_disruption() -> None:
     limits = (Limit(scope="cluster", max=1, window=600.0),)
     found = built(*replicas(1), limits=limits, records=(elsewhere(1), elsewhere(2)))
 
@@ -163,12 +163,12 @@ def test_a_full_ledger_and_a_used_up_cluster_limit_allow_no_disruption() -> None
     assert found.pods == ()
 
 
-def test_a_workload_limit_that_the_ledger_used_up_holds_all_its_pods() -> None:
+def test_a_workload_limit_that_the_records_used_up_holds_all_its_pods() -> None:
     web = WorkloadRef("Deployment", "default", "web")
     limits = (Limit(scope="workload", max=1, window=3600.0),)
     record = elsewhere(1, workload=web, node="n3", at=1_800_000_000.0 - 1800)
 
     found = built(*replicas(3), limits=limits, records=(record,))
 
-    assert {refusal.rail for refusal in found.fixed.values()} == {"limits"}
+    assert {refusal.check for refusal in found.fixed.values()} == {"limits"}
     assert len(found.fixed) == 3

@@ -37,7 +37,7 @@ def test_running_pods_move_and_pending_ones_are_placed() -> None:
 
 
 @pytest.mark.parametrize(
-    ("changes", "rail"),
+    ("changes", "check"),
     [
         ({"owner": Owner("DaemonSet", "agent")}, "daemonset"),
         ({"static": True}, "static"),
@@ -53,10 +53,10 @@ def test_running_pods_move_and_pending_ones_are_placed() -> None:
         ({"namespace": "kube-system"}, "protected-namespace"),
     ],
 )
-def test_a_pod_that_a_rail_protects_stays(changes: dict[str, Any], rail: str) -> None:
+def test_a_pod_that_a_check_protects_stays(changes: dict[str, Any], check: str) -> None:
     found = fates_of(make_pod("web-0", **changes))
 
-    assert found.fixed["uid-web-0"].rail == rail
+    assert found.fixed["uid-web-0"].check == check
     assert (names(found.standing), found.movable) == (["web-0"], ())
 
 
@@ -134,7 +134,7 @@ def test_a_pod_that_has_ended_is_nobody() -> None:
     assert (found.movable, found.standing, found.fixed) == ((), (), {})
 
 
-def test_relief_names_who_must_leave_as_far_as_the_rails_allow() -> None:
+def test_relief_names_who_must_leave_as_far_as_the_checks_allow() -> None:
     cluster = make_cluster(NODES, [make_pod("web-0"), make_pod("task", owner=None)])
 
     found = partition_pods(make_situation(cluster), relief={"uid-web-0", "uid-task"})
@@ -158,7 +158,7 @@ def test_a_volume_of_two_pods_ties_the_running_one_to_its_node_and_lets_one_wait
 
     assert found.fixed["uid-web-0"].message == "PVC data is shared with default/api-0 and can attach to only one node"
     assert names(found.pending) == ["api-0"]
-    assert found.left_out["uid-api-1"].rail == "shared-volume"
+    assert found.left_out["uid-api-1"].check == "shared-volume"
 
 
 def test_a_volume_for_many_ties_nobody() -> None:
@@ -189,7 +189,7 @@ def test_no_room_is_kept_for_a_replacement_that_waits_or_has_come() -> None:
     assert partition_pods(make_situation(waiting, records=(bound,))).standing == ()
 
 
-def test_a_limit_that_the_ledger_used_up_holds_everybody_it_speaks_of() -> None:
+def test_a_limit_that_the_records_used_up_holds_everybody_it_speaks_of() -> None:
     cluster = make_cluster(NODES, [make_pod("web-0")])
     records = tuple(
         make_record(f"uid-{at}", pod_uid=f"uid-{at}", workload=None, verification=landed(Landing.SCALED_DOWN))
@@ -243,7 +243,7 @@ def test_a_gang_that_cannot_start_is_left_out(second: dict[str, Any], known: dic
 
     assert [pod.name for pod in found.pods] == ["web-0"]
     assert reason in found.left_out["uid-train-0"].message
-    assert found.left_out["uid-train-0"].rail == "gang"
+    assert found.left_out["uid-train-0"].check == "gang"
 
 
 def test_who_belongs_to_two_gangs_takes_the_other_one_along() -> None:
@@ -256,7 +256,7 @@ def test_who_belongs_to_two_gangs_takes_the_other_one_along() -> None:
 def test_members_of_a_group_that_lives_and_dies_together_stay() -> None:
     (why,) = built(member("train-0", node="n1"), minimum=1, singly=False).fixed.values()
 
-    assert why.rail == "pod-group"
+    assert why.check == "pod-group"
 
 
 GPU = "example.invalid/gpu"
@@ -307,6 +307,6 @@ def test_no_room_is_made_for_the_replacement_of_a_surge(state: RecordState, phas
 
     found = fates_of(make_pod("web-0"), make_pod("web-1", node=None), records=(record,))
 
-    assert (found.pending, found.left_out["uid-web-1"].rail) == ((), "not-placed")
+    assert (found.pending, found.left_out["uid-web-1"].check) == ((), "not-placed")
     later = fates_of(make_pod("web-0"), make_pod("web-1", node=None), records=(replace(record, at=NOW - 300),))
     assert bool(later.pending) is (phase is SurgePhase.UNDONE)  # the workload has kept the pod

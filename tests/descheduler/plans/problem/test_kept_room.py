@@ -158,12 +158,12 @@ def test_nothing_is_moved_or_evicted(situation, why):
 )
 def test_a_plan_stops_for_a_pending_pod_or_without_gain(later, word):
     plan = solve(context(X, FIXED)).plan
-    assert validate_plan(plan, later).rail == validate_step(plan, plan.entries[0], later).rail == word
+    assert validate_plan(plan, later).check == validate_step(plan, plan.entries[0], later).check == word
 
 
 @pytest.mark.parametrize("changes", [{"room": {"maxMoves": 0}}, {"records": moved("x", ago=9000)}])
 def test_validation_checks_the_limits_again(changes):
-    assert validate_plan(solve(context(X, FIXED)).plan, context(X, FIXED, **changes)).rail == "room-limits"
+    assert validate_plan(solve(context(X, FIXED)).plan, context(X, FIXED, **changes)).check == "room-limits"
 
 
 @pytest.mark.parametrize("others", [(), (PENDING,)], ids=["alone", "another pod is pending"])

@@ -1,4 +1,4 @@
-"""Relief: victims of a congested node that fit nowhere singly get a place by a plan, and never on a hot node."""
+"""Relief: victims of an overloaded node that fit nowhere singly get a place by a plan, and never on a hot node."""
 
 import threading
 
@@ -110,4 +110,4 @@ def test_a_plan_is_refused_if_two_replicas_meet_on_a_third_node() -> None:
         return check_relief_spread(plan, built.context, RelieveNodes(), leaving={"uid-hot"})
 
     assert refusal(hot="n3") is None
-    assert refusal(hot="n3", sibling="n3").rail == RELIEF_SPREAD
+    assert refusal(hot="n3", sibling="n3").check == RELIEF_SPREAD

@@ -42,7 +42,7 @@ def search(cluster, **scheduler):
     policy = situations.make_policy().model_copy(update={"scheduler": Scheduler(**scheduler)})
     standings = situations.make_standings(**{name: 4.6 if name == pod.node else 1.0 for name in cluster.nodes})
     situation = situations.make_situation(cluster, policy=policy)
-    return destinations(situations.make_candidate(pod), situation, standings=standings, troubled=())
+    return destinations(situations.make_candidate(pod), situation, standings=standings, recovering=())
 
 
 def found(cluster, **scheduler):
@@ -135,7 +135,7 @@ def test_pod_that_holds_a_device_through_an_extended_resource_stays():
 
     refusal = problem(make_cluster(NODES, [pod])).fixed[pod.uid]
 
-    assert (refusal.rail, refusal.message) == ("device-claims", f"uses DRA devices: {GPU}")
+    assert (refusal.check, refusal.message) == ("device-claims", f"uses DRA devices: {GPU}")
 
 
 @pytest.mark.parametrize("resource", [GPU, "deviceclass.resource.kubernetes.io/gpu"])
@@ -145,7 +145,7 @@ def test_pending_pod_that_only_dra_serves_is_left_to_the_scheduler(resource):
 
     for built in (problem(cluster), problem(masked(cluster)), problem(cluster, ignored_resources=(GPU,))):
         (refusal,) = built.left_out.values()
-        assert refusal.rail == "not-placed"
+        assert refusal.check == "not-placed"
         assert "is served by DRA" in refusal.message
 
 

@@ -77,8 +77,8 @@ def test_a_plan_must_mend_a_violation_and_cause_none(targets, message):
     assert refusal is None if message is None else message in refusal.message
 
 
-@pytest.mark.parametrize(("evicted", "rail"), [((), "resolved"), (("uid-web-0",), None)])
-def test_a_plan_stops_if_the_taint_is_removed_before_the_misplaced_pod_has_left(evicted, rail):
+@pytest.mark.parametrize(("evicted", "check"), [((), "resolved"), (("uid-web-0",), None)])
+def test_a_plan_stops_if_the_taint_is_removed_before_the_misplaced_pod_has_left(evicted, check):
     outcomes, context = stuck(others=pods("cache", "b1"))
     (request,) = requests(outcomes, context)
     plan, cluster = plan_of(context, web="b1", cache="c1"), context.cluster
@@ -87,4 +87,4 @@ def test_a_plan_stops_if_the_taint_is_removed_before_the_misplaced_pod_has_left(
 
     refusal = request.purpose.check_step(plan, replace(context, cluster=untainted))
 
-    assert (refusal and refusal.rail) == rail
+    assert (refusal and refusal.check) == check

@@ -1,4 +1,4 @@
-"""Which pods a search puts before the rails."""
+"""Which pods a search puts before the safety checks."""
 
 from threading import Event
 

@@ -13,8 +13,8 @@ from policies.eviction.steering import why_move_would_miss
 from policies.eviction.verdict.intents import MAKE_ROOM, ForecastGain
 from policies.eviction.verdict.judging import check_move, judge, recheck
 from policies.model.buoyancy import Buoyancy
-from policies.rules.slo.backoff import service_keys
-from policies.rules.slo.gain import CureGain
+from policies.rules.objectives.backoff import service_keys
+from policies.rules.objectives.gain import CureGain
 from policies.values.cluster import Taint
 from policies.values.controls import Controls
 from policies.values.enrolment import ENROLL

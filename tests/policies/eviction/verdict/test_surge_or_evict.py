@@ -13,7 +13,7 @@ from tests.policies.surge.candidates import situation
 
 PLAIN_FIRST, FLOOR = {"surge_first": False}, {"plain": "ready-floor"}
 OPTS_OUT = {"pod": {"annotations": {SURGE: "false"}}}
-# `plain` and `surge` name the rail that refuses that method.
+# `plain` and `surge` name the safety check that refuses that method.
 CASES = {
     "surge": ({}, "surge", "surge"),
     "clean-up": ({"candidate": {"action": Action.CLEAN_UP}}, "plain", "plain"),
@@ -51,5 +51,5 @@ def test_method(given, order, expected):
 
     answer = surge_or_evict(candidate, context, check, surge_first=given.get("surge_first", True))
 
-    outcome = answer.rail if isinstance(answer, Refusal) else method(answer.candidate)
+    outcome = answer.check if isinstance(answer, Refusal) else method(answer.candidate)
     assert (" ".join(tried), outcome + ", explained" * ("cannot start first:" in str(answer))) == (order, expected)

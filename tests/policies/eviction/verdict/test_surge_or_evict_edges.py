@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rails.order import RAIL_NAMED, RefusalDuration
+from policies.eviction.checks.order import CHECK_NAMED, RefusalDuration
 from policies.eviction.verdict.surge_or_evict import (
     explain_no_surge,
     find_protections,
@@ -22,7 +22,7 @@ LIMITS = Refusal("limits", "")
 
 
 def method(answer):
-    return answer.rail if isinstance(answer, Refusal) else "surge" if answer.candidate.surge else "plain"
+    return answer.check if isinstance(answer, Refusal) else "surge" if answer.candidate.surge else "plain"
 
 
 def started_in(seconds, **pod):
@@ -83,6 +83,8 @@ def test_plan_surges_only_if_it_must(given, options, expected):
     }
 )
 def test_protection_lasts_as_long_as_the_obstacle_to_a_surge(given, expected):
-    found = find_protections(*scene(SURGES | given), [RAIL_NAMED["ready-floor"], RAIL_NAMED["pdb"]], surge_first=False)
+    found = find_protections(
+        *scene(SURGES | given), [CHECK_NAMED["ready-floor"], CHECK_NAMED["pdb"]], surge_first=False
+    )
 
     assert [one.hold for one in found] == expected

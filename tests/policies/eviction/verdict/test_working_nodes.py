@@ -99,4 +99,4 @@ def test_a_pod_goes_back_to_its_busy_node_only_if_it_would_get_more_there(arriva
 
     evidence = as_evidence(is_correction=True, had_cores=2.0, got_cores=1.0)
 
-    assert found.ranked("load", troubled=("n3",), evidence=evidence) == ranked
+    assert found.ranked("load", recovering=("n3",), evidence=evidence) == ranked

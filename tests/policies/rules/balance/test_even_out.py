@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from policies.eviction.checks.order import first_refusal
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.rails.order import first_refusal
 from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import check_needed
 from policies.rules.balance.replica_counts import count_heaps
@@ -251,5 +251,5 @@ def test_a_move_is_no_longer_needed_once_its_workload_is_gone():
     candidate = site.decide()[0].victim.candidate
     forecast = forecast_cluster(make_situation(replace(site.cluster, workloads={}), policy=site.policy), {}, ())
 
-    assert check_needed(candidate, forecast).rail == "resolved"
+    assert check_needed(candidate, forecast).check == "resolved"
     assert [one.node for one in search_destinations(candidate, forecast).ranked] == ["n2"]

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from descheduler.cycle.state import evaluate, propose
-from descheduler.ledger.store import Ledger
+from descheduler.records.store import RecordList
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.explain.evaluation import EvictionCase, judge_eviction
@@ -66,14 +66,14 @@ def measure(nodes, pods, *, cache=None):
 def decide(nodes, pods, *, records=(), cache=None, failures=None):
     cluster, history, past = measure(nodes, pods, cache=cache)
     history = replace(history, failures=failures or {})
-    state = evaluate(cluster, Ledger(records=records, now=NOW), history, POLICY)
+    state = evaluate(cluster, RecordList(records=records, now=NOW), history, POLICY)
     if (wanted := analysis.pods_to_size(state.analysis)) is not None:
         state = replace(
             state, analysis=analysis.with_memory(state.analysis, wanted, past, Traces(times=TIMES, use=past))
         )
     state = state.with_pod_use({"memory": past}).with_standings({})
     proposals = propose(state, rules_for(POLICY))
-    return choose(proposals, state.context(own_namespace="own"), state.standings, state.troubled)
+    return choose(proposals, state.context(own_namespace="own"), state.standings, state.recovering)
 
 
 def moves(outcomes):
@@ -235,7 +235,7 @@ def test_explain_names_the_leak():
 
     verdict = judge_eviction(EvictionCase(context=context, measured=("n1",), **signals), "uid-web-0")
 
-    assert [one.refusal.rail for one in verdict.declined] == ["memory-leak"]
+    assert [one.refusal.check for one in verdict.declined] == ["memory-leak"]
 
 
 @pytest.mark.parametrize(("verified", "node", "share"), [(True, "n2", 0.2), (False, "n2", 0), (True, "gone", 0)])

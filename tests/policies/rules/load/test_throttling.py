@@ -5,17 +5,17 @@ from dataclasses import replace
 import pytest
 
 from policies.rules.analysis import analyse_signals, resources_to_query, with_pod_use
-from policies.rules.load import overloaded_nodes
+from policies.rules.load import saturated_nodes
 from policies.rules.load.throttling import limit_troubles, pods_to_check_for_pressure
-from policies.rules.slo import soft_slo
+from policies.rules.objectives import soft_slo
 from policies.values.health import ContainerHealth, PodHealth
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings, Traces
 from sources.kube.decode.pods import decode_pod
 from tests.builders import make_node, make_pod
 from tests.policies.buoyancy.histories import make_grid, make_history, make_times
-from tests.policies.rules.slo.breaches import WEB, breached
-from tests.policies.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
+from tests.policies.rules.objectives.breaches import WEB, breached
+from tests.policies.rules.worlds import Given, checks, make_policy, make_slo, steady, victims
 
 LIMITS = Resources({"cpu": 1000, "memory": 48 * 2**20})
 KILLED = PodHealth(containers=(ContainerHealth(restarts=3, out_of_memory=True),))
@@ -29,7 +29,7 @@ def propose(*, use, cores, past=Traces(), ready=True):  # noqa: B008  # frozen
     policy = make_policy("cpu", signal={"pressure": "q"})
     analysis = analyse_signals(given.cluster(), make_history({"cpu": readings}), records=(), policy=policy)
     pods = make_grid({"default/limited": [cores], "default/other": [2.0]})
-    return overloaded_nodes.propose(with_pod_use(replace(analysis, past_cpu=past), {"cpu": pods}))
+    return saturated_nodes.propose(with_pod_use(replace(analysis, past_cpu=past), {"cpu": pods}))
 
 
 def used(*cores):
@@ -78,7 +78,7 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
     ],
 )
 def test_without_its_own_pressure_a_pod_may_be_throttled_for_its_share_of_its_limit(cores, limit, uses, refused):
-    assert rails(overloaded_nodes.propose(beside_limits(cores, limit, uses))) == ["own-limit"] * refused
+    assert checks(saturated_nodes.propose(beside_limits(cores, limit, uses))) == ["own-limit"] * refused
 
 
 @pytest.mark.parametrize(
@@ -99,9 +99,9 @@ def test_without_its_own_pressure_a_pod_may_be_throttled_for_its_share_of_its_li
 def test_the_pods_own_pressure_tells_throttling_from_contention(use, own, others, refused):
     waits = Traces(times=make_times(40), use=make_grid({"default/limited-0": own, "default/other": others}))
 
-    proposals = overloaded_nodes.propose(replace(beside_limits(16, 100, [use]), pod_pressure=waits))
+    proposals = saturated_nodes.propose(replace(beside_limits(16, 100, [use]), pod_pressure=waits))
 
-    assert rails(proposals) == ["own-limit"] * refused
+    assert checks(proposals) == ["own-limit"] * refused
 
 
 def test_the_pressure_of_every_pod_on_a_busy_node_is_read():
@@ -129,7 +129,7 @@ def test_one_quiet_sample_does_not_hide_a_full_node():
 
 
 def test_one_busy_minute_beside_a_throttled_pod_moves_nothing():
-    assert rails(propose(use=[*steady(0.78, 38), 0.95, 0.95], cores=0.97)) == ["own-limit"]
+    assert checks(propose(use=[*steady(0.78, 38), 0.95, 0.95], cores=0.97)) == ["own-limit"]
 
 
 def test_throttling_before_the_debounce_does_not_count():
@@ -151,7 +151,7 @@ def test_a_pod_that_misses_its_objective_at_its_limit_stays(cores, refused, move
 
     proposals = soft_slo.propose(given.world())
 
-    assert (rails(proposals), victims(proposals)) == (refused, moved)
+    assert (checks(proposals), victims(proposals)) == (refused, moved)
 
 
 @pytest.mark.parametrize(

@@ -77,9 +77,9 @@ class Repair:
         return [pod for pod, _ in self.moves]
 
     @property
-    def rails(self):
+    def checks(self):
         """The names of the last refusals."""
-        return {refusal.rail for refusal in self.refusals.values()}
+        return {refusal.check for refusal in self.refusals.values()}
 
 
 def repair(some_nodes, some_pods, policy=None, *, land=lambda victim, _cluster: victim.destination, **context):

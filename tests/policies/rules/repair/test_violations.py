@@ -131,7 +131,7 @@ def test_without_the_extender_a_pod_stays_where_its_replacement_could_come_back(
 def test_no_pod_waits_for_a_new_node_if_it_could_come_back():
     policy = policy_with(DEADLOCK.replace("{conditions", "{withoutDestination: true, conditions"))
 
-    assert repair(sick("a1"), pods("web", "a1"), policy).rails == {"unsafe-landing"}
+    assert repair(sick("a1"), pods("web", "a1"), policy).checks == {"unsafe-landing"}
 
 
 def test_without_the_extender_pods_leave_a_sick_node_that_takes_no_new_ones():
@@ -224,7 +224,7 @@ def test_a_pod_stays_while_its_partners_roll_out():
 def test_a_replica_that_attracts_its_own_replacement_moves_only_with_the_extender():
     cluster = nodes("a1 b1"), pods("cache", "a1 b1 b1", **NEAR_CACHE), policy_with(more=RESERVING)
 
-    assert repair(*cluster).rails == {"unsafe-landing"}
+    assert repair(*cluster).checks == {"unsafe-landing"}
     assert repair(*cluster, controls=EXTENDER).moves == [("cache-0", "b1")]
 
 
@@ -265,7 +265,7 @@ def test_no_pod_is_evicted_while_two_constraints_together_rule_out_every_node():
 
     done = repair(nodes("a1 a2 b1 b2 c1 c2"), some)
 
-    assert (done.moves, done.rails) == ([], {"no-destination"})
+    assert (done.moves, done.checks) == ([], {"no-destination"})
 
 
 def test_a_less_crowded_domain_gives_no_pod_in_place_of_the_fullest():
@@ -324,7 +324,7 @@ def test_a_pod_does_not_move_to_where_the_scheduler_would_send_it_back():
     """The spread allows only the tainted node's zone, so an evicted pod would stay Pending or return."""
     done = repair(TAINTED + nodes("b1 c1"), pods("web", "a1 b1 c1", spread=OVER_ZONES))
 
-    assert (done.moves, done.rails) == ([], {"no-destination"})
+    assert (done.moves, done.checks) == ([], {"no-destination"})
 
 
 # ---------------------------------------------------------------------- surges

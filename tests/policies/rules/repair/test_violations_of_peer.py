@@ -99,7 +99,7 @@ def test_protected_pods_stay_on_a_tainted_node():
 def test_a_pod_stays_if_no_other_node_can_take_it(source, other):
     done = repair(source + other + nodes("e1 e2"), pods("web", source[0].name, node_terms=(in_zone("a", "b"),)))
 
-    assert (done.moves, done.rails) == ([], {"no-destination"})
+    assert (done.moves, done.checks) == ([], {"no-destination"})
 
 
 # --------------------------------------------------------------- node affinity
@@ -158,7 +158,7 @@ def test_a_terminating_pod_is_in_no_conflict():
 def test_a_conflict_stays_if_no_other_domain_can_take_a_pod(other):
     done = repair(nodes("a1 a2") + other, pods("web", "a1", **SHUNS_BATCH) + pods("batch", "a1"))
 
-    assert (done.moves, done.rails) == ([], {"no-destination"})
+    assert (done.moves, done.checks) == ([], {"no-destination"})
 
 
 # ---------------------------------------------------------------------- limits
@@ -247,7 +247,7 @@ def test_with_the_node_affinity_policy_ignore_a_pod_moves_that_can():
 
 
 @pytest.mark.parametrize(
-    ("taint", "constraints", "moves", "rails"),
+    ("taint", "constraints", "moves", "checks"),
     [
         (REPAIR, {"spread": OVER_ZONES}, 0, {"no-destination"}),
         (REPAIR, {"spread": OVER_ZONES, "tolerations": TOLERATES}, 1, set()),
@@ -255,10 +255,10 @@ def test_with_the_node_affinity_policy_ignore_a_pod_moves_that_can():
         (replace(REPAIR, effect="PreferNoSchedule"), {"spread": OVER_ZONES}, 1, set()),
     ],
 )
-def test_the_empty_zone_is_tainted(taint, constraints, moves, rails):
+def test_the_empty_zone_is_tainted(taint, constraints, moves, checks):
     done = repair(nodes("a1") + nodes("b1", taints=(taint,)), pods("web", "a1 a1", **constraints))
 
-    assert (len(done.moves), done.rails) == (moves, rails)
+    assert (len(done.moves), done.checks) == (moves, checks)
 
 
 @pytest.mark.parametrize(("settings", "victims"), [("{}", 0), ("{withoutDestination: true}", 1)])

@@ -11,7 +11,7 @@ from sources.kube.custom_resources import decode_record, encode_record
 from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.decode.trimming import KEPT, trimmed_list
 from tests.descheduler.builders import make_record
-from tests.ledgers import random_record
+from tests.eviction_records import random_record
 from tests.raw import OLD, raw_deployment, raw_node, raw_pod, raw_stateful_set
 
 RESOURCES = {"requests": {"cpu": "1"}, "limits": {"cpu": "2"}}

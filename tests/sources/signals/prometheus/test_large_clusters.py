@@ -18,7 +18,7 @@ from sources.signals.prometheus.large_clusters import SparingSource
 from sources.signals.prometheus.narrowing import only_for
 from sources.signals.queries import CLUSTER_LABELS, all_queries, duplicate_objects_query, selectors
 from sources.signals.reader import Inventory
-from tests.goals import policy_with
+from tests.latency_objectives import policy_with
 from tests.policies.preset_queries import CASES
 from tests.sources.signals.source_fake import FakeSource
 

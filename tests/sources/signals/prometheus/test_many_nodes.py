@@ -122,7 +122,7 @@ def test_a_server_that_refuses_the_long_query_gets_shorter_ones():
 def test_the_past_of_page_cache_is_read_only_for_nodes_that_may_be_short_of_memory(short):
     source = Source()
     undecided = Undecided(resources={"memory": frozenset(short)}, slos={})
-    scope = HistoryScope(slo_evaluations=1, undecided=lambda _: undecided)
+    scope = HistoryScope(objective_evaluations=1, undecided=lambda _: undecided)
 
     with reader(source, history=scope) as signals:
         signals.history(NOW, span=180)
@@ -308,7 +308,7 @@ def test_the_history_of_all_nodes_is_read_only_if_two_reads_keep_disagreeing(val
             return [Series({"node": "n7"}, [span.end], [next(answers)])]
 
     undecided = Undecided(resources={"cpu": frozenset({"n7"})}, slos={})
-    scope = HistoryScope(slo_evaluations=1, undecided=lambda _: undecided)
+    scope = HistoryScope(objective_evaluations=1, undecided=lambda _: undecided)
     # With a calm step, a survey would come first.
     every_step = POLICY.model_copy(update={"signals": POLICY.signals.model_copy(update={"calm_step": 0.0})})
 

@@ -22,7 +22,7 @@ from tests.backfilled import Undated, prometheus_with
 from tests.builders import GIB, NOW, make_node, make_pod
 from tests.descheduler.cycles import hot
 from tests.descheduler.process.parts import setting
-from tests.goals import policy_with
+from tests.latency_objectives import policy_with
 from tests.sources.http_fake import HttpFake, Reply, serve
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]

@@ -1,4 +1,4 @@
-# The webhook writes to its own configuration. certificates-fence.yaml says which fields.
+# The webhook writes to its own configuration. certificates-admission-policy.yaml says which fields.
 #
 # Installed with `drains.enabled`, as in the preset.
 apiVersion: rbac.authorization.k8s.io/v1

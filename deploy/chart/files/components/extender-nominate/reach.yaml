@@ -1,4 +1,4 @@
-# Puts this component's writes under common/reach-fence.yaml.
+# Puts this component's writes under common/reach-admission-policy.yaml.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:

@@ -1,0 +1,81 @@
+"""Learns how much load each service tolerates, and begins with what the report has stored."""
+
+import logging
+from collections import deque
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from descheduler.cycle.state import CycleState
+from descheduler.reporting.reporter import Reporter
+from policies.model.signals import Signals
+from policies.rules.objectives.first_misses import with_first_misses
+from policies.rules.objectives.learning import learn
+from policies.rules.objectives.replicas import cpu_use
+from policies.values.resources import CPU
+from policies.values.tolerances import NO_TOLERANCES
+from sources.kube.api import ApiError
+
+_LOG: Final = logging.getLogger("descheduler.reporting")
+_LOOKS_COMPARED: Final = 2  # a latency is an average of rates, and so reaches two windows back
+
+
+def is_look_due(signals: Signals, *, last: float, now: float) -> bool:
+    """Return whether a rate window has passed since the last look at services, to the nearest step."""
+    return abs(now - last) > _window(signals) - signals.step / 2
+
+
+def _window(signals: Signals) -> float:
+    return max(signals.resources[CPU].rate_window, signals.step)
+
+
+class ToleranceLearner:
+    """Learns once in each rate window, so that no two samples of a pod overlap.
+
+    `use` is the nodes' CPU use that the report must keep. It is None until the report has been read.
+    """
+
+    def __init__(self, reporter: Reporter) -> None:
+        self.use: Mapping[str, float] | None = None
+        self._reporter = reporter
+        self._known = NO_TOLERANCES
+        self._earlier_use = deque[Mapping[str, float]](maxlen=_LOOKS_COMPARED)
+
+    def add_to(self, state: CycleState) -> CycleState:
+        """Return the state with what is known, after learning from it if a sample is due."""
+        if (seen := state.analysis) is None:
+            return state
+        signals = state.policy.signals
+        now = state.cluster.now
+        is_first = self.use is None
+        recent = (_LOOKS_COMPARED + 1) * _window(signals)
+        if is_first or abs(now - self._known.at) > recent:
+            self._read_stored(use_since=now - recent)
+        anchors = signals.resources[CPU].zero, signals.resources[CPU].full
+        if self._known.cpu_anchors not in {None, anchors}:
+            # The policy has changed the scale of CPU use, so every limit would mean another load.
+            self._known = NO_TOLERANCES
+            self._earlier_use.clear()
+        if state.mixed is None:
+            earlier_use = [*self._earlier_use]
+            if is_look_due(signals, last=self._known.at, now=now):
+                self._known = replace(learn(self._known, seen, earlier_use=earlier_use), cpu_anchors=anchors)
+                self._earlier_use.append(cpu_use(seen.saturation))
+                if self.use is not None:
+                    # A CronJob's next run compares the use. A loop remembers it, and keeps the report small.
+                    self.use = self._earlier_use[-1] if is_first else {}
+            self._known = with_first_misses(self._known, seen, earlier_use=earlier_use)
+        return replace(state, analysis=replace(seen, tolerances=self._known))
+
+    def _read_stored(self, *, use_since: float) -> None:
+        try:
+            stored, use = self._reporter.read_tolerances()
+        except ApiError as error:
+            _LOG.warning("failed to read from the report what services tolerate: %s", error)
+            return
+        if self.use is None or stored.at > self._known.at:
+            self.use = use
+            self._known = stored
+            self._earlier_use.clear()
+            if stored.at >= use_since:
+                self._earlier_use.append(use)

@@ -1,0 +1,65 @@
+"""Tells a server from a worker by the cluster's structure. See docs/setup/which-pods-move.md.
+
+A server answers requests, which its replacement can take over. A worker finds its own work. So a move may cost it a
+task, and a second copy may do each task twice.
+"""
+
+from policies.eviction.checks.stateful import is_single, opts_in
+from policies.eviction.context import EvictionContext
+from policies.values.cluster import SERVICES, Cluster, Workload
+from policies.values.pods import Pod
+from policies.values.services import selecting
+from policies.values.state_signs import RUNS_ONCE
+from policies.values.surges import SURGE
+from policies.values.work_signs import WORDS_WITHOUT_PROBE, WORK_WORDS
+
+
+def has_service(pod: Pod, cluster: Cluster) -> bool:
+    """Return whether a Service selects a pod. In a file without Services, a readiness probe stands in for one."""
+    return has_probe(pod, cluster) if cluster.services is None else bool(selecting(pod, cluster.services))
+
+
+def describe_no_service(cluster: Cluster) -> str:
+    """Say why a pod fails `has_service`. Services that were not read may well exist."""
+    if SERVICES in cluster.unreadable:
+        return "it is not known whether a Service selects it"
+    return "it has no probe and no Services were saved" if cluster.services is None else "no Service selects it"
+
+
+def has_probe(pod: Pod, cluster: Cluster) -> bool:
+    """Return whether a pod's template has a readiness probe or gate."""
+    template = cluster.templates.get(pod.owner.uid) if pod.owner else None
+    return template is not None and template.probed
+
+
+def why_service_loses_pod(pod: Pod, context: EvictionContext) -> str | None:
+    """Name a Service that selects a pod, but would not select its replacement."""
+    cluster = context.cluster
+    template = cluster.templates.get(pod.owner.uid) if pod.owner else None
+    if not (context.policy.eviction.only_safe_moves and template and template.labels and cluster.services):
+        return None
+    for service in selecting(pod, cluster.services):
+        for key, value in service.selector:
+            if template.labels.get(key) != value:
+                return f"Service {service} selects it by the label {key}, which its replacement would not start with"
+    return None
+
+
+def why_worker_runs_alone(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
+    """Return a message if a single replica might do its work twice in a surge."""
+    if not context.policy.eviction.only_safe_moves or not is_single(workload) or opts_in(SURGE, pod, workload):
+        return None
+    cluster = context.cluster
+    why = _find_word(pod, cluster) if has_service(pod, cluster) else describe_no_service(cluster)
+    if why is None:
+        return None
+    return f'{why}, so a second copy might do its work twice; if two copies may run, annotate it {SURGE}: "true"'
+
+
+def _find_word(pod: Pod, cluster: Cluster) -> str | None:
+    """A worker may have a Service for its metrics, so its name can still give it away."""
+    if pod.state_sign in RUNS_ONCE:
+        return f'it has "{pod.state_sign}" in its name or image'
+    if pod.work_sign in WORK_WORDS and not (pod.work_sign in WORDS_WITHOUT_PROBE and has_probe(pod, cluster)):
+        return f'it has "{pod.work_sign}" in its name, image or command'
+    return None
