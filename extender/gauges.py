@@ -55,7 +55,7 @@ class Gauges(Collector):
             self._plans,
             self._room,
             self._pinned_nodes,
-            self._record_list,
+            self._records,
             self._daily_totals,
             self._descheduler,
             self._policy,
@@ -268,7 +268,7 @@ class Gauges(Collector):
             states.add_metric([str(state)], float(state == current))
         return states
 
-    def _record_list(self) -> Iterator[Metric]:
+    def _records(self) -> Iterator[Metric]:
         """Export the eviction records and the descheduler's totals.
 
         The extender exports them because a descheduler run may end before Prometheus can scrape it.

@@ -384,7 +384,7 @@ def decisions(snapshot, seed, *, rename=str, loaded=RECOMMENDED):
         )
         moves = candidate, replace(candidate, surge=True)
         found["rails", names[pod.name]] = [
-            {one.name for one in SAFETY_CHECKS if one.check(move, context)} for move in moves
+            {one.name for one in SAFETY_CHECKS if one.run(move, context)} for move in moves
         ]
         rows = np.flatnonzero(run_predicates(replacements.of(pod), occupancy, among=~occupancy.rows.named(())).open)
         found["fits", names[pod.name]] = {names[occupancy.rows.nodes[row].name] for row in rows}

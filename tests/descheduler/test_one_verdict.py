@@ -172,7 +172,7 @@ def test_assess_counts_only_holds_that_last():
             make_cluster([make_node("n1")], pods, [make_workload(wanted=len(pods))]),
             Policy.model_validate(SETTINGS | {"eviction": {"minReadyReplicas": 2}}),
         )
-        return [hold.check for hold in mobility.holds]
+        return [hold.rail for hold in mobility.holds]
 
     ready = make_replicas(nodes=["n1", "n1"])
     starting = make_pod("web-2", ready=False, created_at=NOW - 20)

@@ -86,6 +86,6 @@ def test_a_protected_pod_stays_and_the_refusal_names_its_check_everywhere(scene,
         log = service.program.tail(100_000)
         for app, check in PROTECTED.items():
             assert f"/{pods[app]} refused by {check}: " in log
-            assert service.metric("bayplan_descheduler_refusals_total", check=check, rule="buoyancy") >= 1
+            assert service.metric("bayplan_descheduler_refusals_total", rail=check, rule="buoyancy") >= 1
 
     assert scene.evictions() == []

@@ -79,7 +79,7 @@ def make_state(
     return HandlerState(
         compiled_policies=CompiledPolicyCache(compiled),
         nodes=fleet,
-        record_cache=RecordCache(),
+        records=RecordCache(),
         waiting_pods=WaitingPods(),
         clock=clock or ManualClock(),
     )

@@ -307,7 +307,7 @@ def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
     state = HandlerState(
         compiled_policies=memory.compiled_policies,
         nodes=memory.scores,
-        record_cache=memory.records,
+        records=memory.records,
         waiting_pods=memory.waiting_pods,
         plans=memory.plans,
         clock=clock,

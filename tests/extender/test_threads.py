@@ -56,7 +56,7 @@ class Storm:
             HandlerState(
                 compiled_policies=memory.compiled_policies,
                 nodes=memory.scores,
-                record_cache=memory.records,
+                records=memory.records,
                 waiting_pods=memory.waiting_pods,
                 clock=CLOCK,
                 nudged=memory.nudged,

@@ -115,7 +115,7 @@ def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
         "0 of 2 pods may move; blocked mainly by unreadable (2): poddisruptionbudgets could not be read"
     )
     assert process.count("unreadable", kind="poddisruptionbudgets") == 1
-    assert process.count("refusals_total", check="unreadable", rule="buoyancy") == 2
+    assert process.count("refusals_total", rail="unreadable", rule="buoyancy") == 2
     assert {where for where, _ in site.events("EvictionRefused")} == {"Pod/web-0", "Pod/api-0"}
     site.server.faults.clear()
     process.run(after=15)

@@ -108,7 +108,7 @@ def assert_refused_everywhere(site, process, log, *, pod, check):
     assert f"/{pod} refused by {check}: " in log
     messages = [message for about, message in site.events("EvictionRefused") if about == f"Pod/{pod}"]
     assert any(message.startswith(f"not evicted ({check}): ") for message in messages), messages
-    assert process.count("refusals_total", check=check, rule="buoyancy") >= 1
+    assert process.count("refusals_total", rail=check, rule="buoyancy") >= 1
     (report,) = site.server.all("deschedulerreports")
     decided = {line.get("pod"): line.get("rail") for line in report["status"]["lastRun"]["decisions"]}
     assert decided[f"default/{pod}"] == check

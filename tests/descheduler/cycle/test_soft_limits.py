@@ -138,7 +138,7 @@ def test_what_no_move_would_mend_is_refused_by_name_everywhere(case, caplog):
     assert message.startswith(f"no pod evicted ({NOT_PLACEMENT}): not a placement problem: ")
     assert words in message
     assert f"/web refused by {NOT_PLACEMENT}: " in caplog.text
-    assert process.count("refusals_total", check=NOT_PLACEMENT, rule="soft-slo") >= 2
+    assert process.count("refusals_total", rail=NOT_PLACEMENT, rule="soft-slo") >= 2
     (report,) = site.server.all("deschedulerreports")
     (decision,) = report["status"]["lastRun"]["decisions"]
     assert (decision["rail"], decision["workload"]) == (NOT_PLACEMENT, "Deployment default/web")

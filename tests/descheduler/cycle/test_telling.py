@@ -33,7 +33,7 @@ def test_a_refusal_names_its_check_in_log_event_and_metric(caplog: pytest.LogCap
     assert checks == {"web-0": "pdb", "api-0": "pdb"}
     assert "default/web-0 refused by pdb: " in caplog.text
     assert dict(site.events("EvictionRefused"))["Pod/web-0"].startswith("not evicted (pdb): ")
-    assert process.count("refusals_total", check="pdb", rule="buoyancy") == 2
+    assert process.count("refusals_total", rail="pdb", rule="buoyancy") == 2
 
 
 def test_a_refusal_of_the_rule_itself_is_told_on_the_workload(caplog: pytest.LogCaptureFixture) -> None:
@@ -52,7 +52,7 @@ def test_a_refusal_of_the_rule_itself_is_told_on_the_workload(caplog: pytest.Log
     ((where, message),) = site.events("EvictionRefused")
     assert where == "Deployment/web"
     assert message.startswith("no pod evicted (not-a-placement-problem): not a placement problem: 3 of 3 measured ")
-    assert process.count("refusals_total", check="not-a-placement-problem", rule="soft-slo") == 1
+    assert process.count("refusals_total", rail="not-a-placement-problem", rule="soft-slo") == 1
     (shown,) = site.server.all("deschedulerreports")
     assert shown["status"]["lastRun"]["decisions"][0]["workload"] == "Deployment default/web"
 

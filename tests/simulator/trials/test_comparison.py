@@ -16,7 +16,7 @@ PLANNED = replace(EVICTION, rule="plan")
 
 
 def outcome(*records, refused=None, **changes):
-    spans = {1: RefusalSpan(subject="n1", check="limits", message="used up", first=0, last=refused)} if refused else {}
+    spans = {1: RefusalSpan(subject="n1", rail="limits", message="used up", first=0, last=refused)} if refused else {}
     return TrialOutcome(name="", policy=policy(**changes), start=0, records=dict(enumerate(records)), refusals=spans)
 
 
