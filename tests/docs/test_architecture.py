@@ -72,6 +72,14 @@ def test_layers_in_the_tour_are_those_that_are_checked():
     ]
 
 
+def test_each_module_that_other_programs_may_import_is_named_in_full_and_exists():
+    rows = re.findall(r"^\| .* \| (`.*`) \|$", TOUR.partition("## Importing Bayplan")[2], re.MULTILINE)
+    modules = [module for row in rows for module in re.findall(r"`(.*?)`", row)]
+
+    assert len(modules) == 15
+    assert [module for module in modules if not (ROOT / f"{module.replace('.', '/')}.py").is_file()] == []
+
+
 def test_layers_of_the_tools_are_those_that_are_checked():
     assert layers_told_in(CONTRIBUTING) == [layers_checked_by("what starts processes goes one direction, too")]
 
