@@ -110,6 +110,8 @@ def _save(stage: BenchEnvironment, size: ClusterSize, *, metrics: bool) -> Path:
 
 def _objects(size: ClusterSize, *, metrics: bool) -> Iterator[Object]:
     yield from ({"apiVersion": "v1", "kind": "Node"} | population.node(at) for at in range(size.nodes))
+    # Without a Service, a pod counts as a worker and stays.
+    yield from map(population.service, range(size.workloads))
     for at in range(size.pods):
         pod = population.running_pod(at, size, created=0.0)
         yield {"apiVersion": "v1", "kind": "Pod"} | pod
