@@ -122,7 +122,7 @@ def scheduler_warnings(files: Sequence[SchedulerFile]) -> Iterator[str]:
 def describe_cost(*, all_nodes: bool) -> str:
     """Say what the extender costs kube-scheduler in a large cluster. The figures are those of the benchmark `bind`."""
     if all_nodes:
-        cost = "weighs every node, needs over three times the CPU time, and reaches about 30% of its top bind rate"
+        cost = "weighs every node, needs about three times the CPU time, and reaches about 30% of its top bind rate"
     else:
         cost = "needs about twice the CPU time, and reaches about 45% of its top bind rate"
     return f"with the extender, kube-scheduler {cost}, as measured at 1,000 nodes; the layout webhook avoids that"

@@ -158,10 +158,12 @@ def test_outages_in_random_drains_are_those_that_were_measured(page):
 @pytest.mark.parametrize("page", ["README.md", "docs/is-it-for-you.md"])
 def test_cost_of_the_extender_is_that_of_the_file_that_assess_prints(page):
     measured = linked_section("docs/measurements/speed.md", "what-the-extender-costs")
-    row = re.search(r"\| your own kube-scheduler \| ([\d.]+) .*?\| ([\d.]+) ", measured)
-    cpu, rate = map(float, row.groups())
+    rows = re.findall(r"\| (?:50, the default \| none|.*as in the README\*\*) \| (\d+) .*\| ([\d.]+) \|", measured)
+    (_, stock_cpu), (rate, cpu) = ([*map(float, row)] for row in rows)
+    told = (ROOT / page).read_text()
 
-    assert f"{cpu:.1f} times the CPU time, and binds pods at {rate:.0%} of the rate" in (ROOT / page).read_text()
+    assert f"{cpu / stock_cpu:.1f} times the CPU time" in told
+    assert f"binds about {round(rate, -1):.0f} pods a second" in told
 
 
 def test_readme_is_short():
