@@ -365,7 +365,7 @@ class CycleSignals:
         """
         if (seen := state.analysis) is None:
             return state
-        calm = seen.passed_over.issuperset(seen.contention.hot) and not state.compared
+        calm = seen.passed_over.issuperset(seen.contention.saturated_now) and not state.compared
         return state if calm and not state.policy.keeps_planner_ready else self.add_use_history(state, loaded)
 
     def add_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:

@@ -151,7 +151,7 @@ class CycleState:
             measured=measured,
             standings=self.standings,
             recovering=self.recovering,
-            heating=frozenset() if self.analysis is None else self.analysis.contention.heating,
+            newly_saturated=frozenset() if self.analysis is None else self.analysis.contention.newly_saturated,
             idle=self.idle,
             expected=self.expected,
             samples=self.samples,

@@ -176,7 +176,9 @@ def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
     wait = analysis.policy.buoyancy.deschedule_after
     # A node that has just joined or come back cannot have a past. It waits like any other.
     cluster = analysis.cluster
-    settled = [name for name in contention.hot if ready_for(cluster.nodes[name], cluster.now) > wait + _FIRST_SAMPLES]
+    settled = [
+        name for name in contention.saturated_now if ready_for(cluster.nodes[name], cluster.now) > wait + _FIRST_SAMPLES
+    ]
     if settled and not any(_has_past(analysis, name) for name in settled):
         yield f"no-history: {settled[0]} is overloaded, but was not measured throughout the last {wait:g} s"
 

@@ -18,15 +18,9 @@ The formulas are Bayplan's, and docs/design/load.md defines them. A missing read
 * With those, `ranking.py` finds the nodes at risk for a new pod, and `risk_scores.py` scores them.
 * `objective_cost.py` says what a new pod would cost on each node in missed objectives.
 
-Several words describe a busy node. The loads and times in brackets are the defaults.
+A busy node has one word for each threshold. The loads and the time are the defaults.
 
-* Overloaded: its headroom is below `filterBelow` (a load above 90%) right now. The filter may refuse it.
-* Hot: its headroom is below `descheduleBelow` (a load above 100%) in the newest evaluation, however briefly.
-* Troubled: one resource has stayed below `descheduleBelow` for `descheduleAfter` (3 minutes). This lasts until its
-  headroom is above `clearAbove` (a load below 95%). No pod is moved to such a node.
-* Oversubscribed: hot now, and troubled in its busiest resource. Pods may be moved off it.
-* Overloaded: in the docs and in messages, usually overloaded. In the function `overloaded_nodes`, saturated or
-  short of memory.
-* Contended: busy, with no threshold. Only `ranking.py` gives it one: the headroom that no forecast covers is below
-  `filterBelow` + 0.1 (a load above 80%) right now, or the node's pods have no slack left.
+* Overloaded: its load is above 90% (`filterBelow`). The filter may refuse it.
+* Saturated: its load is above 100% (`descheduleBelow`). After 3 minutes (`descheduleAfter`), pods may move off it.
+* Recovering: it has stayed saturated for that long, and is not yet below 95% (`clearAbove`). No pod moves to it.
 """

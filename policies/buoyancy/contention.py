@@ -64,12 +64,12 @@ def in_trouble(values: Floats, trigger: Trigger) -> Flags:
 
     `values` has one column per evaluation. Every row starts out without a breach.
     """
-    yes = below(values, trigger.below)
+    breaches = below(values, trigger.below)
     found = np.zeros(values.shape[0], dtype=np.bool_)
-    rows = np.flatnonzero(np.count_nonzero(yes, axis=1) >= trigger.needed)  # as a rule, few
+    rows = np.flatnonzero(np.count_nonzero(breaches, axis=1) >= trigger.needed)  # as a rule, few
     if len(rows):
         columns = np.arange(values.shape[1])
-        run = columns - np.maximum.accumulate(np.where(yes[rows], -1, columns), axis=1)
+        run = columns - np.maximum.accumulate(np.where(breaches[rows], -1, columns), axis=1)
         began = np.where(run >= trigger.needed, columns, -1).max(axis=1, initial=-1)
         found[rows] = began > np.where(ends_trouble(values[rows], trigger), columns, -1).max(axis=1, initial=-1)
     return found
@@ -137,7 +137,7 @@ def without_departed(
     """
     if not len(saturation.times):
         return saturation
-    since = _seen_before(saturation, arithmetic)  # the ledger holds a day of evictions
+    since = _seen_before(saturation, arithmetic)  # records are kept for a day
     evicted = [departure for departure in departures if departure.at >= since and departure.node in saturation.row]
     left = [departed for departed in gone if departed.node in saturation.row and len(departed.scores)]
     if not (evicted or left):
@@ -209,23 +209,23 @@ def _since_first(gone: DepartedLoad, saturation: Saturation) -> Floats:
 class NodeContention:
     """The contention on every node at the newest evaluation.
 
-    `scores` and `trouble` are indexed by resource and node. `contested` is the index of each node's contested resource,
-    or -1 if unknown. `trouble` marks breaches after debounce and hysteresis, and `yes` marks those in the newest
-    evaluation alone. `remembers` is False while there are fewer evaluations than the debounce needs.
+    `scores` and `is_recovering` are indexed by resource and node, and the other arrays by node. `contested` is the
+    index of each node's busiest resource, or -1 if that is unknown. `remembers` is False while there are fewer
+    evaluations than the debounce needs.
     """
 
     saturation: Saturation
     scores: Floats
     headroom: Floats
     contested: NDArray[np.intp]
-    trouble: Flags
-    yes: Flags
+    is_recovering: Flags
+    is_saturated_now: Flags
     remembers: bool
 
     @property
     def recovering(self) -> frozenset[str]:
-        """The nodes with a sustained breach on any resource, which cannot be destinations."""
-        return frozenset(self.saturation.nodes[at] for at in np.flatnonzero(self.trouble.any(axis=0)))
+        """The nodes on which a resource has stayed saturated, and has not recovered yet. No pod moves to them."""
+        return frozenset(self.saturation.nodes[at] for at in np.flatnonzero(self.is_recovering.any(axis=0)))
 
     def headroom_of(self, node: str) -> float | None:
         """Return a node's headroom, or None if the node or its headroom is unknown."""
@@ -262,22 +262,22 @@ class NodeContention:
         return None if np.isnan(at) else float(at)
 
     @property
-    def hot(self) -> tuple[str, ...]:
-        """The nodes whose newest headroom is below the threshold, without debouncing."""
-        return tuple(self.saturation.nodes[at] for at in np.flatnonzero(self.yes))
+    def saturated_now(self) -> tuple[str, ...]:
+        """The nodes that are saturated in the newest evaluation, however briefly."""
+        return tuple(self.saturation.nodes[at] for at in np.flatnonzero(self.is_saturated_now))
 
     @property
-    def heating(self) -> frozenset[str]:
-        """The nodes that are overloaded, but not yet for long enough that a rule relieves them."""
-        return frozenset(self.hot) - self.recovering if self.remembers else frozenset()
+    def newly_saturated(self) -> frozenset[str]:
+        """The nodes that are saturated, but not yet for long enough that a rule relieves them."""
+        return frozenset(self.saturated_now) - self.recovering if self.remembers else frozenset()
 
     @property
     def saturated(self) -> tuple[str, ...]:
-        """The nodes that are below the threshold now and have a sustained breach on their contested resource."""
+        """The nodes that are saturated now, and whose busiest resource has stayed so. Pods may move off them."""
         if not len(self.saturation.resources):
             return ()
-        over_contested = np.take_along_axis(self.trouble, np.maximum(self.contested, 0)[None, :], axis=0)[0]
-        return tuple(self.saturation.nodes[at] for at in np.flatnonzero(over_contested & self.yes))
+        over_contested = np.take_along_axis(self.is_recovering, np.maximum(self.contested, 0)[None, :], axis=0)[0]
+        return tuple(self.saturation.nodes[at] for at in np.flatnonzero(over_contested & self.is_saturated_now))
 
 
 def detect_contention(saturation: Saturation, trigger: Trigger) -> NodeContention:
@@ -294,9 +294,9 @@ def detect_contention(saturation: Saturation, trigger: Trigger) -> NodeContentio
         scores=newest[:, :, 0],
         headroom=room[:, 0],
         contested=contested(newest)[:, 0],
-        trouble=np.stack([in_trouble(1.0 - layer, trigger) for layer in usable])
+        is_recovering=np.stack([in_trouble(1.0 - layer, trigger) for layer in usable])
         if len(usable)
         else np.zeros((0, len(saturation.nodes)), dtype=np.bool_),
-        yes=breaches_now(room, trigger),
+        is_saturated_now=breaches_now(room, trigger),
         remembers=len(saturation.times) >= trigger.needed,
     )

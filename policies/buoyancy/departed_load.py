@@ -1,6 +1,6 @@
 """Finds the pods that have left their nodes, so that their load is not blamed on the remaining pods.
 
-Bayplan's own evictions are read from the ledger. Other departures (completion, deletion, scale-down) are inferred from
+Bayplan's own evictions come from their records. Other departures (completion, deletion, scale-down) are inferred from
 the snapshot and from samples that still show the pod, so a single run finds the same departures as a long-running loop.
 
 A node waits for a terminating pod within three minutes of either end of its grace period (one minute for memory),
@@ -96,7 +96,7 @@ def read_records(records: Iterable[EvictionRecord], cluster: Cluster, *, policy:
 
 
 def _latest_evictions(record_list: Records) -> PastEvictions:
-    """Return what the ledger shows without the cluster. Whether a surge has relieved its node depends on that."""
+    """Return what the records show without the cluster. Whether a surge has relieved its node depends on that."""
     moves = record_list.where(_counts)
     # The newest record comes last, and so is kept.
     return PastEvictions(

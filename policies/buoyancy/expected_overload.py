@@ -63,8 +63,8 @@ def present_load(scores: Floats, pressure: Floats, buoyancy: Buoyancy) -> Floats
     being at the limit, or bursts that averages hide would never be worth a move.
     """
     limit = 1.0 - buoyancy.filter_below
-    hot = 1.0 - buoyancy.deschedule_below
-    return np.maximum(np.maximum(scores - pressure, 0.0), limit + np.minimum(scores - hot, 0.0))
+    saturated = 1.0 - buoyancy.deschedule_below
+    return np.maximum(np.maximum(scores - pressure, 0.0), limit + np.minimum(scores - saturated, 0.0))
 
 
 def _logistic(x: Floats) -> Floats:
@@ -180,9 +180,9 @@ def move_gains(nodes: NodeLoads, source: int, use: Floats) -> Floats:
     the limit right now: a move must not pass the overload on.
     """
     gains = relief(nodes, source, use)[:, None] - added_overload(nodes, use)
-    stays_cool = nodes.load[:, 0] + use[:, :1] / nodes.capacity <= nodes.model.limit
-    stays_cool[:, source] = False
-    return np.where(stays_cool & np.isfinite(gains), gains, -np.inf)
+    stays_within_limit = nodes.load[:, 0] + use[:, :1] / nodes.capacity <= nodes.model.limit
+    stays_within_limit[:, source] = False
+    return np.where(stays_within_limit & np.isfinite(gains), gains, -np.inf)
 
 
 class Choice(NamedTuple):

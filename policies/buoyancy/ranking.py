@@ -499,7 +499,10 @@ class RiskRanking:
         self._busy_room[rows] = np.where(lacks_only_cpu & (scores[cpu.index] < full), room, -math.inf)
 
     def _fill_contention(self, rows: slice, scores: Floats, certain: Floats, *, ranked: Flags) -> None:
-        """Judge what no forecast covers: pressure, missed objectives, and what is known of a partly measured node."""
+        """Judge what no forecast covers: pressure, missed objectives, and what is known of a partly measured node.
+
+        A node is contended if such a load is near the limit (above 80% by default), or if its pods have no slack left.
+        """
         newest = self._standings.newest
         threshold = self._buoyancy.filter_below
         present_headroom = headroom(scores)

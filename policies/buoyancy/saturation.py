@@ -3,8 +3,8 @@
     raw        = use, without page cache, plus pressure once the use reaches the gate
     saturation = max(0, (raw - zero) / (full - zero))
 
-0 is idle, 1 is saturated, and more than 1 is saturated. Pressure is the share of time that tasks wait for the
-resource. For example, take `zero` 0, `full` 1 and a gate of 0.8. A use of 0.9 with a pressure of 0.2 then gives 1.1.
+0 is idle, 1 is full, and more than 1 is saturated. Pressure is the share of time that tasks wait for the resource.
+For example, take `zero` 0, `full` 1 and a gate of 0.8. A use of 0.9 with a pressure of 0.2 then gives 1.1.
 
 `compute_saturation` applies this to every resource, node and evaluation time. A missing or stale reading gives a
 missing score (NaN), never 0. The code calls a saturation a score, and the design calls it `R`.

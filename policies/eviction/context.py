@@ -105,8 +105,8 @@ class EvictionContext:
     standings: Mapping[str, NodeStanding] = field(default_factory=dict, repr=False, compare=False)
     # The nodes with a sustained overload.
     recovering: Collection[str] = ()
-    # The nodes that are overloaded, but not yet for long enough for a rule to act.
-    heating: frozenset[str] = frozenset()
+    # The nodes that are saturated, but not yet for long enough for a rule to act.
+    newly_saturated: frozenset[str] = frozenset()
     # The workloads (`namespace/name`) that use almost no CPU.
     idle: frozenset[str] = frozenset()
     # What the pods of each workload are expected to use.

@@ -69,7 +69,7 @@ class KnownLoad:
     measured: Container[str] = ()
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     recovering: Collection[str] = ()
-    heating: frozenset[str] = frozenset()
+    newly_saturated: frozenset[str] = frozenset()
     idle: frozenset[str] = frozenset()
     expected: ExpectedUse = field(default_factory=ExpectedUse)
     samples: Samples = field(default_factory=Samples)

@@ -131,8 +131,12 @@ class EvictionVerdict:
 def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     """Evaluate every rule and safety check for a bound pod, as if it were the first candidate of a cycle."""
     ranked = [(candidate, rank) for proposal in case.proposals for rank, candidate in enumerate(proposal.candidates, 1)]
-    heating = case.context.heating if case.analysis is None else case.analysis.contention.heating
-    context = replace(case.context, proposed=frozenset(candidate.pod.uid for candidate, _ in ranked), heating=heating)
+    newly_saturated = (
+        case.context.newly_saturated if case.analysis is None else case.analysis.contention.newly_saturated
+    )
+    context = replace(
+        case.context, proposed=frozenset(candidate.pod.uid for candidate, _ in ranked), newly_saturated=newly_saturated
+    )
     wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
     candidate = unproposed_candidate(case, uid)
     if wanted:  # a rule that reads no signals gives no scores

@@ -98,7 +98,7 @@ def find_overloads(contention: NodeContention, policy: Policy) -> dict[str, Node
     """Return the busiest of the nodes that are loaded enough to lose pods, each with the start of its overload."""
     saturation = contention.saturation
     threshold = 1 - policy.buoyancy.deschedule_below
-    rows = np.flatnonzero(contention.yes)
+    rows = np.flatnonzero(contention.is_saturated_now)
     busiest_rows = rows[np.argsort(contention.headroom[rows], kind="stable")][:_MOST_OVERLOADS]
     overloads = {}
     for row in busiest_rows.tolist():

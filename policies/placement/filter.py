@@ -245,10 +245,10 @@ class FilterDecision:
 def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:
     """Filter the nodes of one request; `names` must have no duplicates.
 
-    To save time, a caller may pass only the `special_nodes` and one other uncongested node, with the size of the whole
-    request in `asked`. This is valid only if `most_refusals` allows refusing every overloaded node, and no spread
-    depends on one. The caller must then give the view no siblings, refuse the omitted nodes that are overloaded, and
-    pass the other omitted nodes.
+    To save time, a caller may pass only the `special_nodes` and one other node that is not overloaded, with the size of
+    the whole request in `asked`. This is valid only if `most_refusals` allows refusing every overloaded node, and no
+    spread depends on one. The caller must then give the view no siblings, refuse the omitted nodes that are overloaded,
+    and pass the other omitted nodes.
     """
     if view.kept_unbound:
         return FilterDecision(passed=[], refused={Reason.ROLLBACK: [*names]})
@@ -412,7 +412,7 @@ def check_surge(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[
 
 
 def check_left_out(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Keep a recently evicted workload off the nodes that Bayplan ignores, if another uncongested node is left."""
+    """Keep a recently evicted workload off the nodes that Bayplan ignores, unless all others are overloaded."""
     left_out = view.ratings.left_out
     below = view.ratings.below
     if not (view.steered and left_out) or all(name in left_out or name in below for name in nodes.left):
@@ -424,7 +424,7 @@ def check_left_out(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tup
 
 
 def check_conditions(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes that a rule would evict the pod from, if another uncongested node is left."""
+    """Refuse the nodes that a rule would evict the pod from, unless all others are overloaded."""
     sick = view.ratings.sick
     below = view.ratings.below
     if not sick or all(name in sick or name in below for name in nodes.left):
@@ -504,9 +504,9 @@ def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: flo
 
 
 def check_kept_room(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes where the pod would use capacity kept by `plan.keepRoom`, if an uncongested node remains.
+    """Refuse the nodes where the pod would use capacity kept by `plan.keepRoom`.
 
-    If no uncongested node would remain, just one of the nodes with kept capacity passes, so that a burst of pods does
+    If all other nodes are overloaded, just one of the nodes with kept capacity passes, so that a burst of pods does
     not fill them all. The check is skipped once a pod has been unschedulable for `maxHold`, because another extender
     may be rejecting the remaining nodes. One also passes for a move that has ruled out all nodes without kept room.
     """
@@ -529,7 +529,7 @@ def check_kept_room(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tup
 def check_checked_node(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Send a single move's replacement to its destination or, failing that, to the next node that was checked for it.
 
-    Nothing is refused if none of these nodes is left and uncongested, so the pod never waits for its reservation.
+    Nothing is refused if all of these nodes are ruled out or overloaded, so the pod never waits for its reservation.
     """
     if view.reserved.own is None or nodes.safe:
         return Reason.DESTINATION, []
@@ -549,7 +549,7 @@ def _check_correction(_pod: Pod, nodes: CandidateNodes, view: PlacementView) -> 
 
 
 def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes that wait for another pod's replacement, if an uncongested node remains.
+    """Refuse the nodes that wait for another pod's replacement, unless all others are overloaded.
 
     The whole node is closed, because the move was checked for its load as well as its requests. A pod that has already
     been unschedulable may go there.

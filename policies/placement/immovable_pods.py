@@ -25,7 +25,7 @@ _MOST_FORECASTS: Final = 10  # bounds the time of a call
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Gathering:
-    """What is known about pinned nodes, for one pod that would pin its own by `rail`.
+    """What is known about pinned nodes, for one pod that the safety check `check` would never let move.
 
     `pinned` holds the pinned nodes that take pods, each with a weight that is greater the surer it is to stay.
     `replicas` counts the pods of the same workload by node. `measured` means that the policy has signals.

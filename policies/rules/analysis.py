@@ -172,7 +172,8 @@ def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
     These are the nodes that are or recently were overloaded, and the nodes that run a pod in breach of an objective.
     """
     breaching = (pod.node or "" for objective in analysis.objectives for pod in objective.breaching())
-    return (analysis.contention.recovering.union(analysis.contention.hot) - analysis.passed_over).union(breaching)
+    busy = analysis.contention.recovering.union(analysis.contention.saturated_now)
+    return (busy - analysis.passed_over).union(breaching)
 
 
 def without_departed_load(
@@ -379,7 +380,7 @@ def present_saturation(analysis: SignalAnalysis) -> Saturation:
     """
     measured = analysis.saturation
     corrected = analysis.contention.saturation
-    sources = np.asarray(analysis.contention.trouble.any(axis=0))[:, None] & np.isfinite(corrected.scores)
+    sources = np.asarray(analysis.contention.is_recovering.any(axis=0))[:, None] & np.isfinite(corrected.scores)
     return replace(
         measured,
         scores=np.where(sources, corrected.scores, measured.scores),

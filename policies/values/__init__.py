@@ -7,7 +7,7 @@ over the indexes of the last one. `load_evidence.py` tells evidence of a slow no
 
 A new workload kind, or a fact about one, is a row or a trait in `workload_kinds.py`. Other code asks for it with
 `traits_of`. To watch the kind, add its decoder to `CONTROLLERS` in `sources/kube/listing.py`, and the right to list it.
-A kind that surges also needs a decoder of its strategy, and a place in the fence for surges.
+A kind that surges also needs a decoder of its strategy, and a place in the surges' admission policy.
 
 A new fact in an eviction record is a line in `_Facts` in `evictions.py`. Write it with `noting`.
 

@@ -1,4 +1,4 @@
-"""The types for each stage of an eviction: proposal, candidate, refusal, victim and ledger record."""
+"""The types for each stage of an eviction: proposal, candidate, refusal, victim and record."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
@@ -52,7 +52,7 @@ class SurgeObstacle:
 class Refusal:
     """Why a candidate is not evicted (or a node not used).
 
-    `rail` is the check's name in logs, events, metrics and the reference (`pdb`, `ready-floor`). `message` gives the
+    `check` is the safety check's name in logs, events, metrics and the reference (`pdb`). `message` gives the
     observed value and the limit in one sentence. `no_surge` is set if a surge would have avoided the refusal.
     `until` is when the refusal ends, if a clock decides that. It is only reported.
     """
@@ -422,7 +422,7 @@ _WITHOUT_EVICTION: Final = (RecordState.REFUSED, RecordState.OBSERVED)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionRecord(_Facts):
-    """The ledger's record of one attempted eviction.
+    """The record of one attempted eviction.
 
     `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` for a dry run. `at`
     is the server time that limits count from: the record's creation time, or `ended_at` once the attempt is over.

@@ -89,8 +89,8 @@ class OpenCause(StrEnum):
     """
 
 
-# After a failed hand-over: for how many seconds no node is closed, and for how many that node is not. A node group
-# that is at its minimum tonight is thus tried again tomorrow, beginning with another node.
+# After a closed node was not removed: for how many seconds no node is closed, and for how many that node is not. A
+# node group that is at its minimum tonight is thus tried again tomorrow, beginning with another node.
 CLUSTER_RESTS: Final[Mapping[str, float]] = {OpenCause.NOT_REMOVED: 12 * _HOUR, OpenCause.NOT_EMPTIED: _HOUR}
 _NODE_RESTS: Final[Mapping[str, float]] = {
     OpenCause.NOT_REMOVED: 48 * _HOUR,
@@ -126,7 +126,7 @@ def opened_at(node: Node) -> float | None:
 
 
 def rests_until(node: Node) -> float | None:
-    """Return the time until which a node is not closed again because its hand-over failed, or None."""
+    """Return the time until which a node is not closed again because the last attempt failed, or None."""
     at = opened_at(node)
     rest = _NODE_RESTS.get(node.annotations.get(OPENED_BECAUSE, ""))
     return None if at is None or rest is None else at + rest

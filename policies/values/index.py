@@ -1,4 +1,4 @@
-"""Lookups into one cluster snapshot and its ledger: pods by workload, node and PVC; PDBs; eviction records."""
+"""Lookups into one cluster snapshot and its eviction records: pods by workload, node and PVC; PDBs; records."""
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
@@ -138,7 +138,7 @@ def _constraint_tags(pod: Pod) -> Iterator[Hashable]:
 
 
 class ClusterIndex:
-    """Indexes over one snapshot and its ledger, built lazily because a cycle has few candidates."""
+    """Indexes over one snapshot and its eviction records, built lazily because a cycle has few candidates."""
 
     def __init__(
         self, cluster: Cluster, records: tuple[EvictionRecord, ...], *, left_out: Mapping[str, str] | None = None
@@ -151,7 +151,7 @@ class ClusterIndex:
         self._memos: dict[Hashable, Any] = {}
 
     def memo[Item](self, key: Hashable, compute: Callable[[], Item]) -> Item:
-        """Compute a value once per snapshot and ledger; `key` must include everything else that it depends on."""
+        """Compute a value once for this index; `key` must include everything else that it depends on."""
         if key not in self._memos:
             self._memos[key] = compute()
         return cast("Item", self._memos[key])

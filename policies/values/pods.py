@@ -23,7 +23,7 @@ several replicas surge.
 CHECKPOINTS: Final = "bayplan.dev/checkpoints"
 """Set this annotation to `"true"` on a Job that can resume, so that it may move for a Pending pod."""
 INDEX_FAILURES: Final = "batch.kubernetes.io/job-index-failure-count"
-KEEPER_PREFIX: Final = "bayplan-keeper-"  # of the Jobs that hold a plan's room; their fence names it too
+KEEPER_PREFIX: Final = "bayplan-keeper-"  # of the Jobs that hold a plan's room; their admission policy names it too
 LATENCY: Final = "bayplan.dev/latency"
 """Set this annotation on a workload to give it a latency objective: `"p99 <= 250ms"` or `sensitive`. For a CronJob,
 set it on `spec.jobTemplate` or the pod template."""
@@ -48,7 +48,7 @@ VETOES: Final = (
 )
 # Set by the Deployment controller with each new template; scaling leaves it alone.
 REVISION: Final = "deployment.kubernetes.io/revision"
-# On the nodes that consolidation has closed or opened again; see `closed_nodes.py`.
+# On the nodes that consolidation has closed or opened again; see `handover.py`.
 CLOSED_BY: Final = "bayplan.dev/closed-by"
 """On a node that is tainted for removal: the installation that tainted it."""
 CLOSED_UNTIL: Final = "bayplan.dev/closed-until"

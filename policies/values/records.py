@@ -1,7 +1,7 @@
-"""The eviction records, with indexes that one read of the ledger passes on to the next.
+"""The eviction records, with indexes that one read passes on to the next.
 
-The ledger is read in every cycle and before every eviction. It has up to 5,000 records, of which only a few change.
-So a lookup should cost as much as has changed, and not as much as the ledger is long:
+The records are read in every cycle and before every eviction. There are up to 5,000, of which only a few change.
+So a lookup should cost as much as has changed, however many records there are:
 
     records.where(is_surging)              # the few that pass a test
     records.after(now - 600)               # those of the last ten minutes
@@ -64,7 +64,7 @@ def replacement_uid(record: EvictionRecord) -> str | None:
 
 
 class Records(tuple[EvictionRecord, ...]):  # noqa: SLOT001  # a tuple cannot have slots for its indexes
-    """One version of the ledger: a tuple that also answers lookups. Threads may share one."""
+    """One version of the records: a tuple that also answers lookups. Threads may share one."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Records, (tuple(self),)
@@ -142,7 +142,7 @@ def _by_name(records: Records) -> dict[str, EvictionRecord]:
     by_name = dict(zip(map(_NAME, records), records, strict=True))
     if len(by_name) == len(records):
         return by_name
-    # A dump may hold the ledgers of two namespaces, so a name can repeat. No record may be lost for that.
+    # A dump may hold the records of two namespaces, so a name can repeat. No record may be lost for that.
     by_name = {}
     for position, record in enumerate(records):
         key = f"{record.name}/{position}" if record.name in by_name else record.name

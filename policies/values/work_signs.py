@@ -69,7 +69,7 @@ _SERVING_ROLES: Final = (_WEB_PROGRAMS | _WATCHING_ROLES | _QUEUE_PAGES) | froze
     {"webserver", "webapp", "website", "api", "frontend", "portal", "gateway", "proxy", "webhook", "adapter"}
 )
 _KNATIVE_SIDECAR: Final = "queue-proxy"
-# Subcommands that start a queue's worker in Laravel, Symfony, Safety checks and Django.
+# Subcommands that start a queue's worker in Laravel, Symfony, Rails and Django.
 _WORKER_COMMANDS: Final = frozenset(
     {"queue:work", "queue:listen", "horizon", "messenger:consume", "jobs:work", "resque:work", "solid_queue:start"}
     | {"delayed_job", "good_job", "bin/jobs", "process_tasks"}

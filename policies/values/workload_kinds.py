@@ -47,11 +47,13 @@ class WorkloadKind:
     surges: bool = False
     """Whether a pod can be moved by taking `hash_label` off it."""
     native: bool = False
-    """Cilium ignores its hash, and a PDB counts it and its ReplicaSets as one. It surges even without our fence."""
+    """Cilium ignores its hash, and a PDB counts it and its ReplicaSets as one. It surges even without the
+    admission policy for surges.
+    """
 
     @property
     def mark(self) -> str:
-        """The label that holds a detached pod's hash under our fence. Cilium treats it like the hash."""
+        """The label that holds a detached pod's hash under our admission policy. Cilium treats it like the hash."""
         return f"{self.hash_label}.{DETACHED}"
 
     @property

@@ -313,7 +313,7 @@ def _shared_allowances(candidate: Candidate, context: EvictionContext, section: 
         yield Allowance(sized_limit(FIX_LIMIT, candidate, context), "", candidate.rule)
     for limit in (sized_limit(written, candidate, context) for written in binding):
         kept = kept_places(limit.max, candidate, context)
-        if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:
+        if limit.scope == "node" and candidate.node in context.newly_saturated and context.urgency(candidate).can_wait:
             kept = max(kept, min(1, limit.max))
         yield Allowance(limit, section, kept=kept)
 

@@ -140,7 +140,7 @@ def _overloaded_nodes(analysis: SignalAnalysis, wanted: Callable[[ResourceSignal
     signals = analysis.policy.signals.resources
     # With too little history, no overload is known to have lasted. We then take the nodes that are overloaded right
     # now, so that each of them gets a refusal that says why nothing happens.
-    nodes = contention.saturated if contention.remembers else contention.hot
+    nodes = contention.saturated if contention.remembers else contention.saturated_now
     has_own_rule = MEMORY if memory_rules(analysis.policy) else None
     contested = {node: contention.contested_on(node) or "" for node in nodes if node not in analysis.passed_over}
     return {

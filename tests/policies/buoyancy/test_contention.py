@@ -32,11 +32,11 @@ THREE = Trigger(below=0.0, clear_above=0.05, needed=3)
 
 
 def test_a_node_is_saturated_after_the_whole_debounce() -> None:
-    found = detect_contention(make_saturation({"cpu": {"hot": [1.1, 1.1, 1.1], "new": [0.5, 1.1, 1.1]}}), THREE)
+    found = detect_contention(make_saturation({"cpu": {"long": [1.1, 1.1, 1.1], "new": [0.5, 1.1, 1.1]}}), THREE)
 
-    assert found.saturated == ("hot",)
-    assert found.hot == ("hot", "new")
-    assert found.recovering == {"hot"}
+    assert found.saturated == ("long",)
+    assert found.saturated_now == ("long", "new")
+    assert found.recovering == {"long"}
 
 
 def test_a_node_that_has_cooled_a_little_is_in_trouble_but_not_saturated() -> None:
@@ -49,7 +49,7 @@ def test_a_node_that_has_cooled_a_little_is_in_trouble_but_not_saturated() -> No
 def test_resources_that_take_turns_do_not_add_up_to_one_trouble() -> None:
     found = detect_contention(make_saturation({"cpu": {"n": [1.2, 0.5, 1.2]}, "llc": {"n": [0.5, 1.2, 0.5]}}), THREE)
 
-    assert found.hot == ("n",)
+    assert found.saturated_now == ("n",)
     assert found.saturated == ()
 
 
@@ -100,7 +100,7 @@ def test_without_resources_nobody_is_saturated() -> None:
     assert found.saturated == ()
     assert found.recovering == frozenset()
     assert math.isnan(found.headroom[0])
-    assert np.shape(found.trouble) == (0, 1)
+    assert np.shape(found.is_recovering) == (0, 1)
 
 
 def test_a_lower_bound_is_no_score_to_evict_by() -> None:
@@ -209,12 +209,12 @@ def test_nothing_before_a_clear_value_matters(before: list[float], after: list[f
 ARITHMETIC = ResourceArithmetic(additive={"cpu"}, rate_windows={"cpu": 30.0, "psi": 30.0})
 
 
-def make_hot(**grids: object) -> Saturation:
+def make_saturated(**grids: object) -> Saturation:
     return make_saturation({"cpu": {"n": [1.1] * 5, "m": [0.4] * 5}, "psi": {"n": [0.9] * 5, "m": [0.1] * 5}}, **grids)
 
 
 def scores_after(departure: Departure, **grids: object) -> dict[str, list[float]]:
-    found = without_departed(make_hot(**grids), [departure], arithmetic=ARITHMETIC)
+    found = without_departed(make_saturated(**grids), [departure], arithmetic=ARITHMETIC)
     return {name: found.scores[k, 1].tolist() for k, name in enumerate(found.resources)}
 
 
@@ -270,19 +270,19 @@ def test_a_gauge_shows_the_departure_at_once() -> None:
 @pytest.mark.parametrize("lag", [0, 50])
 @pytest.mark.parametrize("ago", range(0, 300, 20))
 def test_an_eviction_is_left_out_only_once_it_changes_nothing(ago: int, lag: int, monkeypatch) -> None:
-    hot, left = make_hot(), [Departure(node="n", at=NOW - ago, scores={"cpu": 0.2})]
-    hot = replace(hot, newest_sample=np.full_like(hot.newest_sample, NOW - lag))
+    busy, left = make_saturated(), [Departure(node="n", at=NOW - ago, scores={"cpu": 0.2})]
+    busy = replace(busy, newest_sample=np.full_like(busy.newest_sample, NOW - lag))
 
-    found = without_departed(hot, left, arithmetic=ARITHMETIC)
+    found = without_departed(busy, left, arithmetic=ARITHMETIC)
     monkeypatch.setattr("policies.buoyancy.contention._seen_before", lambda *_: -math.inf)
 
-    assert np.array_equal(found.scores, without_departed(hot, left, arithmetic=ARITHMETIC).scores, equal_nan=True)
+    assert np.array_equal(found.scores, without_departed(busy, left, arithmetic=ARITHMETIC).scores, equal_nan=True)
 
 
 def test_several_departures_add_up_and_never_go_below_0() -> None:
     left = [Departure(node="n", at=NOW, scores={"cpu": share}) for share in (0.3, 0.4, 0.9)]
 
-    found = without_departed(make_hot(), left, arithmetic=ARITHMETIC)
+    found = without_departed(make_saturated(), left, arithmetic=ARITHMETIC)
 
     assert found.scores[0, 1, 0] == 0.0
     assert found.scores[0, 0].tolist() == [0.4] * 5
@@ -332,7 +332,7 @@ def test_pods_that_left_on_their_own_are_taken_off_as_their_samples_fade() -> No
         DepartedLoad(node="ghost", resource="cpu", scores=np.array([0.3])),
     ]
 
-    found = without_departed(make_hot(), (), arithmetic=ARITHMETIC, gone=left)
+    found = without_departed(make_saturated(), (), arithmetic=ARITHMETIC, gone=left)
 
     assert found.scores[0, 1].tolist() == pytest.approx([0.9, 0.9, 0.9, 1.0, 1.1])
     assert found.scores[0, 0].tolist() == pytest.approx([0.1] * 5)
@@ -340,7 +340,7 @@ def test_pods_that_left_on_their_own_are_taken_off_as_their_samples_fade() -> No
 
 
 def test_without_departures_or_evaluations_nothing_changes() -> None:
-    hot, empty = make_hot(), compute_saturation(make_history({}, columns=0), make_signals("cpu"), nodes=("n",))
+    busy, empty = make_saturated(), compute_saturation(make_history({}, columns=0), make_signals("cpu"), nodes=("n",))
 
-    assert without_departed(hot, [Departure(node="ghost", at=NOW)], arithmetic=ARITHMETIC) is hot
+    assert without_departed(busy, [Departure(node="ghost", at=NOW)], arithmetic=ARITHMETIC) is busy
     assert without_departed(empty, [Departure(node="n", at=NOW)], arithmetic=ARITHMETIC) is empty

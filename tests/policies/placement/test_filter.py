@@ -80,11 +80,11 @@ def test_a_planned_pod_gets_its_node_although_that_is_overloaded_and_its_workloa
 @pytest.mark.parametrize(
     ("is_replacement", "offered", "passed"),
     [
-        (False, ["source", "congested", "cool"], ["source", "cool"]),
-        (False, ["congested"], ["congested"]),
+        (False, ["source", "overloaded", "cool"], ["source", "cool"]),
+        (False, ["overloaded"], ["overloaded"]),
         (False, ["reserved"], []),
-        (True, ["source", "closed", "congested", "reserved", "cool"], ["cool"]),
-        (True, ["source", "closed", "congested"], []),
+        (True, ["source", "closed", "overloaded", "reserved", "cool"], ["cool"]),
+        (True, ["source", "closed", "overloaded"], []),
     ],
 )
 def test_a_planned_pod_uses_unreserved_room_while_its_node_is_not_offered(
@@ -92,12 +92,12 @@ def test_a_planned_pod_uses_unreserved_room_while_its_node_is_not_offered(
     offered: list[str],
     passed: list[str],
 ) -> None:
-    nodes = [*map(make_node, ("n1", "source", "congested", "cool")), make_node("reserved", cpu=150)]
+    nodes = [*map(make_node, ("n1", "source", "overloaded", "cool")), make_node("reserved", cpu=150)]
     nodes.append(make_node("closed", taints=(CLOSED_TAINT,)))
     plan = make_plan(make_quota(), make_quota("db", "reserved"))
     sight = look_at(pending("a"), in_force(moving_off("source", plan) if is_replacement else plan, nodes), nodes=nodes)
 
-    decision = decide_filter(pending("a"), offered, make_view(make_standing("congested", 0.05), plan=sight))
+    decision = decide_filter(pending("a"), offered, make_view(make_standing("overloaded", 0.05), plan=sight))
 
     assert (decision.passed, decision.kept_waiting) == (passed, not passed)
 

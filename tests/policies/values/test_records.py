@@ -1,4 +1,4 @@
-"""Each version of the ledger takes over the indexes of an earlier one, and still answers as a plain scan does."""
+"""Each version of the records takes over the indexes of an earlier one, and still answers as a plain scan does."""
 
 import pickle
 import random

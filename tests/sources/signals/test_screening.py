@@ -152,7 +152,7 @@ def test_the_descheduler_finds_the_same_lasting_trouble(policy, screening, exact
             analyse_signals(replace(CLUSTER, now=NOW + at), one, records=(), policy=policy).contention
             for one in (screening.history(NOW + at, span=policy.history_span), exact[at])
         )
-        assert (ours.hot, ours.recovering) == (theirs.hot, theirs.recovering), at
+        assert (ours.saturated_now, ours.recovering) == (theirs.saturated_now, theirs.recovering), at
         np.testing.assert_allclose(ours.saturation.scores[ours.trouble], theirs.saturation.scores[ours.trouble])
 
     assert {"cpu-jumps", "memory-jumps-60"} <= ours.recovering

@@ -86,8 +86,11 @@ def test_what_counts(given, expected):
         "place is kept": (after(make_record(), most=2) | REPAIR, "1 kept for more urgent moves, next in 10 min"),
         "rule's own": (own_limit(0) | REPAIR, "in rules.nodeTaints.limits"),
         "relief for a rule": (own_limit(0) | {"context": {"for_rule": "nodeTaints"}}, "in rules.nodeTaints.limits"),
-        "heating node, wide limit": (after() | REPAIR | {"context": {"heating": {"n1"}}}, None),
-        "heating node, two places": (REPAIR | {"eviction": limit(2, "node"), "context": {"heating": {"n1"}}}, None),
+        "newly saturated node, wide limit": (after() | REPAIR | {"context": {"newly_saturated": {"n1"}}}, None),
+        "newly saturated node, two places": (
+            REPAIR | {"eviction": limit(2, "node"), "context": {"newly_saturated": {"n1"}}},
+            None,
+        ),
     }
 )
 def test_new_move(given, expected):

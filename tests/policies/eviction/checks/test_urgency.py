@@ -74,10 +74,10 @@ def test_pod_whose_eviction_another_thread_has_just_recorded_does_not_count_as_r
 
 def test_only_place_of_a_node_is_kept_while_its_overload_is_confirmed():
     context = make_situation(policy=make_policy(rules=RULES, eviction={"limits": limit(1, "node")}))
-    heating, repair = replace(context, heating=frozenset({"n1"})), make_candidate(rule="nodeTaints")
+    newly_saturated, repair = replace(context, newly_saturated=frozenset({"n1"})), make_candidate(rule="nodeTaints")
 
-    assert check_limits(repair, heating).message.endswith("0 used, 1 kept for more urgent moves")
-    assert (check_limits(repair, context), check_limits(make_candidate(), heating)) == (None, None)
+    assert check_limits(repair, newly_saturated).message.endswith("0 used, 1 kept for more urgent moves")
+    assert (check_limits(repair, context), check_limits(make_candidate(), newly_saturated)) == (None, None)
 
 
 @pytest.mark.parametrize(
