@@ -33,7 +33,8 @@ from extender.waiting.pods import WaitingPods
 from extender.waiting.vetoes import Veto, VetoedPods
 from policies.buoyancy.ranking import Ratings
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
-from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
+from policies.placement.filter import FilterDecision, PlacementView, decide_filter, hold_left
+from policies.placement.filter_reasons import Reason
 from policies.placement.immovable_pods import CHOSEN_SCORE, Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption

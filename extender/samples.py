@@ -5,7 +5,8 @@ A call does not say so, and kube-scheduler's configuration cannot be read throug
 
 from typing import Final
 
-from policies.placement.sampling import SAMPLE_SIZE, default_sample_sizes
+from policies.feasibility.scheduler_scores import SAMPLE_SIZE
+from policies.placement.sampling import default_sample_sizes
 
 _UNSAMPLED_FOR: Final = 600.0  # a scheduler that offers more than a sample searches on, until it is reconfigured
 # While many nodes join at once, a default sample may be larger than the extender expects.

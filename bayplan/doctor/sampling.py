@@ -9,7 +9,7 @@ from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed, moved_namespaces
 from bayplan.doctor.scheduler import KubeSchedulerConfiguration, ProfileEntry, configurations
 from bayplan.helm import write_value
-from policies.placement.sampling import SAMPLE_SIZE, default_sample_size
+from policies.feasibility.scheduler_scores import SAMPLE_SIZE, default_sample_size
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import NODES
 from sources.kube.api import Forbidden

@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from policies.eviction.context import EvictionContext
+from policies.feasibility.scheduler_scores import SAMPLE_SIZE
 from policies.model.policy import Policy
-from policies.placement.sampling import SAMPLE_SIZE
 from policies.scope import PodScope
 from policies.values.pods import NOT_IN_SAMPLE, Pod
 from policies.values.steering import GATE, STEERED_TO

@@ -33,8 +33,8 @@ from policies.model.fields import duration_text
 from policies.model.loading import LoadedPolicy, dump, load, load_preset, policy_to_dict
 from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import preset_names, preset_purpose, preset_text
-from policies.model.reference import default_text, json_schema
 from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
+from policies.model.schema import default_text, json_schema
 from policies.model.signals import Prometheus
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
 from policies.rules.registry import rules_for

@@ -15,7 +15,7 @@ from descheduler.plans.printing import plan_as_dict
 from policies.model.differences import changed_settings
 from policies.model.fields import duration_text
 from policies.model.loading import content_hash
-from policies.model.reference import default_text
+from policies.model.schema import default_text
 from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord
 from policies.values.formatting import format_count, format_duration, format_number, format_share

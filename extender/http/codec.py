@@ -15,7 +15,8 @@ import orjson
 
 from extender.caches import PodDecoder
 from extender.http.packed_names import IndexedNames, PackedNames, Scores
-from policies.placement.filter import TEXTS, FilterDecision
+from policies.placement.filter import FilterDecision
+from policies.placement.filter_reasons import TEXTS
 from policies.values.pods import Pod
 from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.decode.pods import decode_lean_pod

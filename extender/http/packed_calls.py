@@ -12,14 +12,8 @@ import numpy as np
 from extender.http.packed_names import UNRATED, IndexedNames, NodeTable, Scores
 from policies.buoyancy.node_scores import HIGHEST_SCORE, median_of_counts
 from policies.buoyancy.ranking import Ratings
-from policies.placement.filter import (
-    FilterDecision,
-    PlacementView,
-    Reason,
-    decide_filter,
-    most_refusals,
-    special_nodes,
-)
+from policies.placement.filter import FilterDecision, PlacementView, decide_filter, most_refusals, special_nodes
+from policies.placement.filter_reasons import Reason
 from policies.placement.immovable_pods import CHOSEN_SCORE
 from policies.placement.packing import choose_fullest_row
 from policies.placement.prioritize import ranked_scores, unrated_score

@@ -18,7 +18,8 @@ from typing import Any, Final, NamedTuple
 from extender.caches import PodAndNodeCache
 from extender.plans.active_plan import ActivePlan, ClaimTracker, Omission, OmissionTracker
 from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList
-from policies.placement.filter import FilterDecision, Reason
+from policies.placement.filter import FilterDecision
+from policies.placement.filter_reasons import Reason
 from policies.plans.active_plan import ObeyedPlan, PlanInForce
 from policies.plans.claims import Claims
 from policies.plans.pod_view import HeldPodCount, PodPlanView, is_held, pod_plan_view

@@ -6,10 +6,10 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 
 from extender.caches import PodAndNodeCache
+from policies.feasibility.scheduler_scores import SAMPLE_SIZE
 from policies.placement.filter import PlacementView
 from policies.placement.node_columns import NodeColumns
 from policies.placement.preferred_nodes import preferred_node, usable_nodes
-from policies.placement.sampling import SAMPLE_SIZE
 from policies.values.pods import Pod
 
 

@@ -19,9 +19,10 @@ from typing import Final
 from extender.caches import PodAndNodeCache
 from extender.samples import SampleRecogniser
 from extender.trackers.preferences import PreferenceTracker
-from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter
+from policies.feasibility.scheduler_scores import SAMPLE_SIZE
+from policies.placement.filter import FilterDecision, PlacementView, decide_filter
+from policies.placement.filter_reasons import Reason
 from policies.placement.sampling import (
-    SAMPLE_SIZE,
     intended_nodes,
     is_closed_sample,
     is_poor_sample,

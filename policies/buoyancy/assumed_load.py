@@ -12,7 +12,7 @@ because the queries for workloads use `rate()` alone. They do so in order that s
 import math
 import sys
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import chain
@@ -23,7 +23,7 @@ from numpy.typing import NDArray
 
 from policies.buoyancy.expected_use import ExpectedUse, ReplicaUse
 from policies.buoyancy.resource_mix import Requested, find_mixes
-from policies.buoyancy.saturation import Anchors, Saturation, amount, capacity, per_unit
+from policies.buoyancy.saturation import Anchors, Saturation, capacity, per_unit
 from policies.model.signals import Signals
 from policies.model.workload_names import SHORTEST_CUT, full_names
 from policies.scope import live_workload, workload_of
@@ -34,7 +34,6 @@ from policies.values.pods import Pod
 from policies.values.resources import PODS
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, UseHistory
 
-type Ratio = Callable[[Pod, str], float]
 type Ratios = Mapping[tuple[str, str], float]
 type Shape = tuple[int | None, ...]
 
@@ -78,13 +77,6 @@ def unseen_share(at: float, sampling: SampleWindow) -> float:
     return max(0.0, 1.0 - age / sampling.rate_window) if sampling.rate_window > 0 else 0.0
 
 
-def use_ratio(use: float | None, requested: float) -> float:
-    """Return the workload's measured use per requested unit; 1 without history or without a request."""
-    if use is None or not (math.isfinite(use) and use >= 0 and requested > 0):
-        return 1.0
-    return use / requested
-
-
 def assumed_node_load(changes: Iterable[LoadChange], *, sampling: SampleWindow, full_capacity: float) -> float:
     """Return the assumed load of one node and resource. `full_capacity` is the capacity at a score of 1."""
     total = sum(change.use * unseen_share(change.at, sampling) for change in changes)
@@ -108,24 +100,6 @@ def with_load(scores: Floats, loads: Floats) -> Floats:
     return np.maximum(scores + loads, 0.0)
 
 
-def as_requested(_pod: Pod, _resource: str) -> float:
-    """Return a usage-to-request ratio of 1, the assumption for a pod without history."""
-    return 1.0
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PodPopulation:
-    """The pods and nodes from which assumed load is computed.
-
-    `gone` holds ended pods with their end time in Unix seconds. `ratio` gives a pod's usage per requested unit.
-    """
-
-    nodes: Mapping[str, Node]
-    pods: Iterable[Pod] = ()
-    gone: Iterable[tuple[Pod, float]] = ()
-    ratio: Ratio = as_requested
-
-
 def full_capacity(node: Node | None, resource: str, anchors: Anchors) -> float:
     """Return the capacity that corresponds to a score of 1 on a node; NaN if the node declares none."""
     return math.nan if node is None else capacity(node.allocatable, resource) * anchors.span
@@ -136,50 +110,6 @@ def newest_samples(saturation: Saturation, k: int) -> Floats:
     newest = saturation.newest_sample[k]
     times: Floats = np.where(np.isfinite(newest), newest, saturation.now)
     return times
-
-
-def loads_of(saturation: Saturation, signals: Signals, population: PodPopulation) -> Floats:
-    """Return the assumed load by resource and node, ordered as in `Saturation`; 0 for non-additive resources."""
-    loads = np.zeros((len(saturation.resources), len(saturation.nodes)))
-    pods = tuple(population.pods)
-    gone = tuple(population.gone)
-    for k, resource in enumerate(saturation.resources):
-        signal = signals.resources[resource]
-        if not signal.additive:
-            continue
-        newest = newest_samples(saturation, k)
-        since = float(newest.min(initial=math.inf)) - signal.rate_window
-        found = list(_changes(saturation, resource, _Recent(pods, gone, population.ratio, since)))
-        if found:
-            anchors = Anchors(signal.zero, signal.full)
-            rows, at, use = zip(*found, strict=True)
-            loads[k] = assumed_loads(
-                LoadChanges(rows=np.array(rows, dtype=np.intp), at=np.array(at), use=np.array(use)),
-                newest=newest,
-                rate_window=signal.rate_window,
-                full_capacity=np.array(
-                    [full_capacity(population.nodes.get(name), resource, anchors) for name in saturation.nodes]
-                ),
-            )
-    return loads
-
-
-@dataclass(frozen=True, slots=True)
-class _Recent:
-    pods: tuple[Pod, ...]
-    gone: tuple[tuple[Pod, float], ...]
-    ratio: Ratio
-    since: float
-
-
-def _changes(saturation: Saturation, resource: str, recent: _Recent) -> Iterator[tuple[int, float, float]]:
-    """Yield row, time and signed usage of each pod that was recently bound to a known node, or ended on one."""
-    came = ((pod, pod.bound_at, 1.0) for pod in recent.pods if pod.bound_at is not None and not pod.ended)
-    went = ((pod, at, -1.0) for pod, at in recent.gone)
-    for pod, at, sign in (*came, *went):
-        row = saturation.row.get(pod.node or "")
-        if row is not None and at > recent.since:
-            yield row, at, sign * amount(pod.requests, resource) * recent.ratio(pod, resource)
 
 
 @dataclass(frozen=True, slots=True)
@@ -219,7 +149,7 @@ def use_ratios(
         for workload, use in zip(readings.workload.objects, readings.workload.values[:, -1].tolist(), strict=True):
             settled = requested.get(workload, {}).get(resource, 0) - unsettled.get(workload, 0)
             if settled > 0 and math.isfinite(use):
-                ratios[workload, resource] = use_ratio(use, settled / unit)
+                ratios[workload, resource] = use / (settled / unit) if use >= 0 else 1.0
     return ratios
 
 

@@ -61,15 +61,15 @@ class PastEvictions:
     terminating: Mapping[str, EvictionRecord] = field(default_factory=dict)
 
 
-def read_records(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: Policy | None = None) -> PastEvictions:
+def read_records(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: Policy) -> PastEvictions:
     """Return the evictions that removed, or may have removed, load from a node.
 
     A pod that was not seen to go is taken to have used its whole grace period: too early an exit could cause a needless
     second eviction. A terminating pod is a departure at infinity while it is expected to go soon, and otherwise none.
 
     Observed and refused evictions are skipped. Records in the Intent and Unknown states count, so that the same load
-    never causes two evictions. Given the `policy`, a surge that is not for load counts only once its pod goes:
-    it may take many minutes, in which its node's trouble would not be seen.
+    never causes two evictions. A surge that is not for load counts only once its pod goes: it may take many
+    minutes, in which its node's overload would not be seen.
     """
     record_list = as_records(records)
     latest = record_list.derive(_latest_evictions)
@@ -77,9 +77,9 @@ def read_records(records: Iterable[EvictionRecord], cluster: Cluster, *, policy:
     departures: list[Departure] = []
     departed: dict[tuple[str, str], float] = {}
     terminating: dict[str, EvictionRecord] = {}
-    since = -math.inf if policy is None else long_ago(cluster, policy)
+    since = long_ago(cluster, policy)
     for record in _felt_since(since, record_list, cluster):
-        if record.surging and policy is not None and _relieves_nothing_yet(record, cluster, policy):
+        if record.surging and _relieves_nothing_yet(record, cluster, policy):
             continue
         left_at = _left_at(record, cluster)
         if since < left_at < math.inf:
@@ -188,27 +188,6 @@ def split_by_grace(
 
 
 @dataclass(frozen=True, slots=True)
-class PossibleDepartures:
-    """A container that matches every `namespace/name` that could belong to a departed pod.
-
-    It matches all names except those in `staying`.
-    """
-
-    staying: frozenset[str] = field(default_factory=frozenset)
-
-    def __contains__(self, name: object) -> bool:
-        return name not in self.staying
-
-
-def possible_departures(cluster: Cluster, *, since: float) -> PossibleDepartures:
-    """Return the names of the pods that may have left their nodes since the given time.
-
-    The name of a pod that was bound after that time is included, because an earlier pod may have had the same name.
-    """
-    return PossibleDepartures(frozenset(str(pod) for pod in _staying_pods(cluster) if _bound_at(pod) <= since))
-
-
-@dataclass(frozen=True, slots=True)
 class DepartedSince:
     """A container that matches the `namespace/name` of each pod that may have left its node since `since`.
 
@@ -221,6 +200,15 @@ class DepartedSince:
     def __contains__(self, name: object) -> bool:
         pod = self.bound.get(str(name))
         return pod is None or not _stays(pod) or _bound_at(pod) > self.since
+
+
+def possible_departures(cluster: Cluster, *, since: float) -> DepartedSince:
+    """Return the names of the pods that may have left their nodes since the given time.
+
+    The name of a pod that was bound after that time is included, because an earlier pod may have had the same name.
+    """
+    staying = {str(pod): pod for pod in cluster.pods.values() if _stays(pod) and _bound_at(pod) <= since}
+    return DepartedSince(staying, since)
 
 
 def leaving_pods(cluster: Cluster, nodes: Container[str]) -> frozenset[str]:
@@ -272,10 +260,6 @@ def _scores(used: Floats, node: Node, resource: str, signal: ResourceSignal) -> 
     if signal.pod_per == "one":
         return normalise(used, anchors)
     return shares_of(used, np.full(used.shape, capacity(node.allocatable, resource)), anchors)
-
-
-def _staying_pods(cluster: Cluster) -> Iterator[Pod]:
-    return (pod for pod in cluster.pods.values() if _stays(pod))
 
 
 def _stays(pod: Pod) -> bool:

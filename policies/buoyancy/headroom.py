@@ -3,16 +3,19 @@
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Final
 
 import numpy as np
 
-from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
-from policies.buoyancy.saturation import Flags, below, capacity
+from policies.buoyancy.saturation import Flags, below, capacity_ratio
 from policies.model.policy import Policy
 from policies.values.cluster import Node
 from policies.values.evictions import EvictionRecord
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats
+
+# The extra headroom that a destination needs in a resource whose use by the pod is unknown, or does not add up.
+UNCOUNTABLE_MARGIN: Final = 0.1
 
 
 def spare_load[Score: (float, Floats)](score: Score, policy: Policy) -> Score:
@@ -49,8 +52,7 @@ def load_moved_to(target: Node, record: EvictionRecord, nodes: Mapping[str, Node
     source = nodes.get(record.node, target)
     shares = {}
     for name, score in record.pod_scores.items():
-        ratio = capacity(source.allocatable, name) / capacity(target.allocatable, name)
-        shares[name] = score * ratio if math.isfinite(ratio) else score
+        shares[name] = score * capacity_ratio(source.allocatable, target.allocatable, name)
     return shares
 
 
@@ -91,7 +93,12 @@ def headroom_with(scores: Mapping[str, Floats], added: Mapping[str, Floats | flo
 
 
 def move_effects(moves: BatchMoveScores, *, keep: float) -> BatchMoveEffects:
-    """Predict the effect of moving a pod to each node, where a destination must keep a headroom of `keep`."""
+    """Predict the effect of moving a pod to each node, where a destination must keep a headroom of `keep`.
+
+    A move is judged by the busier of its two nodes. If only the source counted, two nodes could pass a pod back and
+    forth for ever. The prediction leaves out pressure: both the part that ends on the source, and the rise on the
+    destination. Where pressure is high well below 90% use, as on nodes of one CPU, a move can overload its destination.
+    """
     after = {name: _after(moves, name) for name in moves.destinations}
     count = len(next(iter(after.values()), ()))
     uncountable = dict.fromkeys(after.keys() - moves.pod.keys(), UNCOUNTABLE_MARGIN)

@@ -20,7 +20,7 @@ recomputes.
 """
 
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, Literal, NamedTuple, TypedDict
 
@@ -76,19 +76,10 @@ def node_scores(buoyancy: Floats) -> NDArray[np.int64]:
     return np.where(within > 0, steps, 0).astype(np.int64)
 
 
-def neutral_score(known: Iterable[int]) -> int:
-    """Return the score for unmeasured nodes: the median score of the fully measured nodes, or 0 if none.
-
-    With an even count, the lower middle score is used, so that an unmeasured node does not beat a measured one.
-    """
-    ordered = sorted(known)
-    return ordered[(len(ordered) - 1) // 2] if ordered else 0
-
-
 def median_of_counts(counts: list[int]) -> int:
-    """Return the lower median score, or 0 if there are no nodes.
+    """Return the median score, or 0 if there are no nodes. `counts[score]` is the number of nodes with that score.
 
-    `counts[score]` is the number of nodes with that score.
+    Of two middle scores the lower is taken, so that an unmeasured node, which gets it, does not beat a measured one.
     """
     middle = (sum(counts) + 1) // 2
     passed = 0

@@ -120,7 +120,7 @@ class RiskRanking:
         self._estimator = estimator
         self._buoyancy = buoyancy
         self._model = risk_model(buoyancy)
-        self._tolerances = tolerances
+        self.tolerances = tolerances
         self._pods_per_node = sum(map(len, workloads)) / max(count, 1)
         self._resources = self._ranked_resources()
         ranked = {resource.index for resource in self._resources}
@@ -143,11 +143,6 @@ class RiskRanking:
         mixed = self.bottleneck.resource if self.bottleneck else None
         self._avoided_if_busy = [index for index in self._others if standings.resources[index] != mixed]
         self._fill(slice(count), standings.loads, workloads)
-
-    @property
-    def tolerances(self) -> Tolerances:
-        """What is known about the services that the ranking protects."""
-        return self._tolerances
 
     @property
     def usable(self) -> bool:
@@ -213,7 +208,7 @@ class RiskRanking:
         cores = use[self._cpu.columns]
         if not self._estimator.has_history(workload, CPU):
             cores = np.maximum(cores, self._cpu.unknown_use)
-        for_services = self._services.risks(service_of(pod, self._tolerances), rows, cores)
+        for_services = self._services.risks(service_of(pod, self.tolerances), rows, cores)
         if self.bottleneck:  # tolerated loads are of CPU, so they would blame it for what the bottleneck does
             for_services.cost.fill(0.0)
         return risks.plus(for_services)
@@ -310,7 +305,7 @@ class RiskRanking:
                 added = use[resource.columns].max() * resource.share_per_unit.take(rows)
                 is_safe &= resource.peak.take(rows) - resource.doubt.take(rows) + added <= self._model.limit
         if self._services is not None:
-            is_safe &= self._services.risks(service_of(pod, self._tolerances), rows, cores).danger == Danger.NONE
+            is_safe &= self._services.risks(service_of(pod, self.tolerances), rows, cores).danger == Danger.NONE
         found[asked.nonzero()[0][fits]] = is_safe
         return found
 
@@ -323,8 +318,8 @@ class RiskRanking:
             peak = resource.peak.take(rows) + use[resource.columns].max() * resource.share_per_unit.take(rows)
             over_overload = np.maximum(over_overload, peak - self._model.limit)
             if self._services is not None and resource is self._cpu:
-                services = {service_of(pod, self._tolerances) for pod in pods}
-                strictest = min(services, key=self._tolerances.own_limit)
+                services = {service_of(pod, self.tolerances) for pod in pods}
+                strictest = min(services, key=self.tolerances.own_limit)
                 over_tolerated = peak - self._services.limits(strictest, rows)
         return _Excess(over_overload=over_overload, over_nearest_limit=np.maximum(over_overload, over_tolerated))
 
@@ -343,7 +338,7 @@ class RiskRanking:
             return True
         rows = self.rows_of([node])
         present = self._services.load(rows, np.zeros(1, np.float32))[0, 0]
-        return bool(present + share <= self._services.limits(service_of(pod, self._tolerances), rows)[0])
+        return bool(present + share <= self._services.limits(service_of(pod, self.tolerances), rows)[0])
 
     def describe(self, node: str, pod: Pod | None = None) -> Mapping[str, ExpectedLoad]:
         """Return a node's expected load by resource, with a new pod on it if one is given."""
@@ -357,7 +352,7 @@ class RiskRanking:
             over = float(time_over_limit(load, self._model))
             found[resource.name] = ExpectedLoad(peak=float(load.max()), limit=self._model.limit, timeOverLimit=over)
         if self._services is not None and CPU in found:
-            workload = "" if pod is None else service_of(pod, self._tolerances)
+            workload = "" if pod is None else service_of(pod, self.tolerances)
             rows = self.rows_of([node])
             if math.isfinite(limit := self._services.limits(workload, rows).item()):
                 found[CPU]["tolerated"] = limit
@@ -391,10 +386,10 @@ class RiskRanking:
             load = resource.load.take(rows, axis=0) + use[:, resource.columns] / resource.capacity.take(rows)[:, None]
             fits &= load.max(axis=1) <= self._model.limit - 2 * self._model.error
             if self._services is not None and resource is self._cpu:
-                name_of = partial(service_of, known=self._tolerances)
+                name_of = partial(service_of, known=self.tolerances)
                 limits = self._services.limits(name_of(pod), rows)
                 for at, pods in arrivals:
-                    limits[at] = min(limits[at], self._tolerances.node_limit(map(name_of, pods)))
+                    limits[at] = min(limits[at], self.tolerances.node_limit(map(name_of, pods)))
                 fits &= load.max(axis=1) <= limits - 2 * self._model.error
                 fits &= ~self._services.shuns(name_of(pod), rows)
         return fits

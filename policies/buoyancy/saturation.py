@@ -204,7 +204,6 @@ def fresh_values(grid: Grid) -> Floats:
 
 
 def _score_resource(history: SignalHistory, signal: ResourceSignal, *, name: str, nodes: tuple[str, ...]) -> _Layer:
-    """Compute the saturation of one resource on every node."""
     readings = history.resources.get(name) or ResourceReadings(node=Grid.empty())
     use = _aligned(readings.node, nodes, times=history.times, what=f"{name}.node")
     used = use.values

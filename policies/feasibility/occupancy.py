@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
 from copy import copy
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import chain, filterfalse, repeat, starmap
 from operator import attrgetter, is_
@@ -12,23 +12,22 @@ from typing import Any, Final, NamedTuple, cast
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.values.cluster import CSI_DRIVERS, CSI_NODES, NAMESPACES, VOLUME_ATTACHMENTS, Cluster, Node, Taint
+from policies.feasibility.attachments import AttachedVolumes, attached_volumes
+from policies.values.cluster import NAMESPACES, Cluster, Node, Taint
 from policies.values.index import ClusterIndex, PodGroup, labels_key
 from policies.values.indexer import changed_keys, derive
 from policies.values.pods import Pod, PodTerm
 from policies.values.resources import Label, LabelSelector, Operator
-from policies.values.volumes import ATTACHMENTS, Attachment, Volume, VolumeAttachment
 
 type Mask = NDArray[np.bool_]
 type Codes = NDArray[np.intp]
 Counts = NDArray[np.int64]
 Amounts = NDArray[np.int64]
+type _LabelGroup = list[Pod]  # pods of one namespace with equal labels: a term matches all of them or none
 
 
 _LARGEST_AMOUNT: Final = 2**62
 _MOST_MEMOS: Final = 512
-UNLIMITED: Final = 2**31  # arbitrary: more volumes than all pods of a cluster have
-_NO_ATTACHMENTS: Final = frozenset[Attachment]()
 
 
 class NodeRows:
@@ -140,13 +139,6 @@ def term_matches_pod(term: PodTerm, pod: Pod, cluster: Cluster, *, unknown: bool
     return term.namespace_selector.matches(labels)
 
 
-@dataclass(slots=True)
-class LabelGroup:
-    """Pods of one namespace with equal labels: a term matches all of them or none."""
-
-    pods: list[Pod] = field(default_factory=list)
-
-
 @dataclass(frozen=True, slots=True)
 class AntiAffinityGroup:
     """A required anti-affinity term and the pods that carry it."""
@@ -161,16 +153,15 @@ _NO_TERMS: Final[Mapping[PodTerm, AntiAffinityGroup]] = {}
 class PodIndex:
     """Bound pods and their anti-affinity terms, indexed by label so that a lookup need not test every pod."""
 
-    def __init__(self, cluster: Cluster, pods: Iterable[Pod], *, constrained: Iterable[Pod] | None = None) -> None:
-        """Index the pods. `constrained`, if given, must include all of them that have anti-affinity."""
+    def __init__(self, cluster: Cluster, pods: Iterable[Pod]) -> None:
         self._cluster = cluster
-        self._groups: dict[object, LabelGroup] = {}
-        self._by_label: dict[Label, list[LabelGroup]] = {}
-        self._by_namespace: dict[str, list[LabelGroup]] = {}
+        self._groups: dict[object, _LabelGroup] = {}
+        self._by_label: dict[Label, list[_LabelGroup]] = {}
+        self._by_namespace: dict[str, list[_LabelGroup]] = {}
         self._matches: dict[PodTerm, tuple[Pod, ...]] = {}
         self._anti_affinity: dict[Label | None, dict[PodTerm, AntiAffinityGroup]] = {}
         self._unindexed = list(pods)  # until a term is looked up; most pods have none
-        for term, members in _anti_affinity_terms(self._unindexed if constrained is None else constrained):
+        for term, members in _anti_affinity_terms(self._unindexed):
             self._index_term(term, members)
 
     def add(self, pod: Pod) -> None:
@@ -183,7 +174,7 @@ class PodIndex:
     def remove(self, pod: Pod) -> None:
         """Remove a pod that is in the index."""
         self._index_pods()
-        _drop(pod, self._groups[labels_key(pod)].pods)
+        _drop(pod, self._groups[labels_key(pod)])
         self._matches.clear()
         for term in pod.constraints.anti_affinity:
             for label in _needed_labels(term.selector) or (None,):
@@ -220,11 +211,11 @@ class PodIndex:
         key = labels_key(pod)
         group = self._groups.get(key)
         if group is None:
-            group = self._groups[key] = LabelGroup()
+            group = self._groups[key] = []
             self._by_namespace.setdefault(pod.namespace, []).append(group)
             for label in pod.labels.items():
                 self._by_label.setdefault(label, []).append(group)
-        group.pods.append(pod)
+        group.append(pod)
 
     def _index_term(self, term: PodTerm, pods: Iterable[Pod]) -> None:
         for label in _needed_labels(term.selector) or (None,):
@@ -233,13 +224,11 @@ class PodIndex:
     def _search(self, term: PodTerm, *, unknown: bool) -> tuple[Pod, ...]:
         self._index_pods()
         shortest = min(self._shortlists(term), key=lambda lists: sum(map(len, lists)))
-        candidates = (group for groups in shortest for group in groups if group.pods)
-        matched = (
-            group for group in candidates if term_matches_pod(term, group.pods[0], self._cluster, unknown=unknown)
-        )
-        return tuple(pod for group in matched for pod in group.pods)
+        candidates = (group for groups in shortest for group in groups if group)
+        matched = (group for group in candidates if term_matches_pod(term, group[0], self._cluster, unknown=unknown))
+        return tuple(pod for group in matched for pod in group)
 
-    def _shortlists(self, term: PodTerm) -> Iterator[list[Collection[LabelGroup]]]:
+    def _shortlists(self, term: PodTerm) -> Iterator[list[Collection[_LabelGroup]]]:
         """Yield several sets of groups, each of which includes all that a term matches.
 
         A label such as `component=server` can be on most pods, and `app=web` in every namespace.
@@ -319,145 +308,6 @@ def _anti_affinity_terms(pods: Iterable[Pod]) -> Iterator[tuple[PodTerm, list[Po
     for members in templates.values():
         for term in members[0].constraints.anti_affinity:
             yield term, members
-
-
-def attachments(pod: Pod, cluster: Cluster) -> frozenset[Attachment]:
-    """Return the volumes that a pod needs attached on any node.
-
-    Unknown PVCs are skipped, as are volumes without a driver; other filters deal with them. Inline `csi` volumes are
-    mounted without being attached.
-    """
-    if not pod.claims and not pod.disks:
-        return _NO_ATTACHMENTS
-    claimed = (_claim_attachment(f"{pod.namespace}/{name}", cluster) for name in pod.claims)
-    return frozenset({*pod.disks, *(attachment for attachment in claimed if attachment is not None)})
-
-
-def replica_attachments(pod: Pod, cluster: Cluster, *, of: str) -> tuple[Attachment, ...]:
-    """Return the attachments that another replica would need: separate volumes, with the same count and drivers."""
-    return tuple(
-        Attachment(attachment.driver, f"{attachment.volume} of {of}") for attachment in attachments(pod, cluster)
-    )
-
-
-def _claim_attachment(key: str, cluster: Cluster) -> Attachment | None:
-    """Return the volume bound to a claim or, if there is none yet, a unique placeholder of its storage class."""
-    claim = cluster.claims.get(key)
-    if claim is None:
-        return None
-    volume = cluster.volumes.get(claim.volume or "")
-    if volume is not None:
-        return None if volume.driver is None else Attachment(volume.driver, _disk(volume))
-    storage = cluster.storage_classes.get(claim.storage_class or "")
-    return None if storage is None or storage.driver is None else Attachment(storage.driver, f"claim {key}")
-
-
-def _disk(volume: Volume) -> str:
-    return volume.handle or f"volume {volume.name}"
-
-
-def attached_volumes(cluster: Cluster) -> Iterator[tuple[str, Attachment]]:
-    """Yield the node and volume of each VolumeAttachment, whether or not a pod still uses it."""
-    for attachment in cluster.volume_attachments.values():
-        volume = _as_attachment(attachment, cluster)
-        if volume is not None:
-            yield attachment.node, volume
-
-
-def attachments_unused_by(cluster: Cluster, pods: Iterable[Pod]) -> Mapping[str, VolumeAttachment]:
-    """Return the VolumeAttachments that none of the given pods uses on its node."""
-    if not cluster.volume_attachments:
-        return cluster.volume_attachments
-    used = {(pod.node, volume) for pod in pods for volume in attachments(pod, cluster)}
-    standing = cluster.volume_attachments.items()
-    return {
-        name: attachment
-        for name, attachment in standing
-        if (attachment.node, _as_attachment(attachment, cluster)) not in used
-    }
-
-
-def _as_attachment(attachment: VolumeAttachment, cluster: Cluster) -> Attachment | None:
-    volume = cluster.volumes.get(attachment.volume)
-    return None if volume is None else Attachment(attachment.driver, _disk(volume))
-
-
-def why_attach_limits_unknown(cluster: Cluster) -> str | None:
-    """Return why attach limits are unknown, or None if they are known."""
-    for kind in (CSI_NODES, CSI_DRIVERS, VOLUME_ATTACHMENTS):
-        if kind in cluster.unreadable:
-            return f"{kind} could not be read, so attach limits are unknown: {cluster.unreadable[kind]}"
-    return None
-
-
-def node_attach_limit(node: Node, driver: str, cluster: Cluster) -> int | None:
-    """Return how many volumes of a driver a node can attach, None where no limit is known.
-
-    Older nodes declare a limit in their allocatable resources, which applies too.
-    """
-    csi = cluster.csi_nodes.get(node.name)
-    said = (None if csi is None else csi.attachable.get(driver), node.allocatable.amounts.get(f"{ATTACHMENTS}{driver}"))
-    return min((count for count in said if count is not None), default=None)
-
-
-def node_attach_limits(rows: NodeRows, driver: str, cluster: Cluster) -> NDArray[np.int64]:
-    """Return how many volumes of a driver each node can attach, `UNLIMITED` where no limit is known."""
-    known = (node_attach_limit(node, driver, cluster) for node in rows.nodes)
-    return np.array([UNLIMITED if count is None else count for count in known], np.int64)
-
-
-class AttachedVolumes:
-    """The volumes attached to each node, counted by CSI driver and once per node. Nothing is ever subtracted."""
-
-    def __init__(self, rows: NodeRows, cluster: Cluster) -> None:
-        self._nodes = rows
-        self._cluster = cluster
-        self._rows: dict[Attachment, set[int]] = {}
-        self._used: dict[str, Counts] = {}
-        self._limits: dict[str, Counts] = {}
-
-    def add(self, row: int, pod: Pod) -> None:
-        """Attach a pod's volumes to a node."""
-        self._attach(row, attachments(pod, self._cluster))
-
-    def add_alike(self, row: int, pod: Pod) -> None:
-        """Attach the volumes of another replica of a pod: separate volumes, with the same count and drivers."""
-        self._attach(row, replica_attachments(pod, self._cluster, of=pod.uid))
-
-    def add_lingering(self, row: int, volume: Attachment) -> None:
-        """Count an attached volume that no pod on the node uses. It takes a slot that a new pod cannot reuse."""
-        if row not in self._rows.get(volume, ()):
-            self._count(row, volume)
-
-    def used(self, driver: str) -> Counts:
-        """Return how many volumes of a driver each node has."""
-        return self._used.get(driver, np.zeros(len(self._nodes.nodes), np.int64))
-
-    def left(self, driver: str) -> Counts:
-        """Return how many more volumes of a driver each node can attach; negative if it has too many."""
-        if driver not in self._limits:
-            self._limits[driver] = node_attach_limits(self._nodes, driver, self._cluster)
-        return self._limits[driver] - self.used(driver)
-
-    def full(self, driver: str, volumes: Collection[Attachment]) -> Mask:
-        """Return a mask of the nodes where these volumes would exceed the driver's attach limit.
-
-        Volumes that are already attached to a node do not count again.
-        """
-        new = np.full(len(self._nodes.nodes), len(volumes), np.int64)
-        for volume in volumes:
-            new[list(self._rows.get(volume, ()))] -= 1
-        return np.asarray((new > 0) & (new > self.left(driver)))
-
-    def _attach(self, row: int, volumes: Iterable[Attachment]) -> None:
-        for volume in volumes:
-            rows = self._rows.setdefault(volume, set())
-            if row not in rows:
-                rows.add(row)
-                self._count(row, volume)
-
-    def _count(self, row: int, volume: Attachment) -> None:
-        self._used.setdefault(volume.driver, np.zeros(len(self._nodes.nodes), np.int64))[row] += 1
 
 
 class _StayingPods(NamedTuple):
@@ -584,7 +434,7 @@ class Occupancy:
     @cached_property
     def attached(self) -> AttachedVolumes:
         """The volumes attached to each node, those of planned pods included."""
-        attached = AttachedVolumes(self.rows, self.cluster)
+        attached = AttachedVolumes(self.rows.nodes, self.cluster)
         for row, node in enumerate(self.rows.nodes):
             for pod in self.view.pods_on.get(node.name, ()):
                 attached.add(row, pod)

@@ -7,6 +7,7 @@ from typing import Final
 
 import numpy as np
 
+from policies.feasibility.attachments import attachments, why_attach_limits_unknown
 from policies.feasibility.node_filters import (
     EXTENDED_RESOURCES,
     HOST_PORTS,
@@ -21,7 +22,7 @@ from policies.feasibility.node_filters import (
     node_affinity_mask,
     tolerated,
 )
-from policies.feasibility.occupancy import Mask, Occupancy, attachments, term_matches_pod, why_attach_limits_unknown
+from policies.feasibility.occupancy import Mask, Occupancy, term_matches_pod
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import Refusal, Scope
 from policies.values.pods import Pod, PodTerm, SpreadConstraint

@@ -30,7 +30,7 @@ HOSTNAME: Final = "kubernetes.io/hostname"
 _BEST: Final = 100
 _SCORED: Final = (CPU, MEMORY)
 _ASSUMED: Final = {CPU: 100, MEMORY: 200 * 2**20}  # for a container without that request
-_ALWAYS_SCORED: Final = 100  # kube-scheduler looks for at least this many feasible nodes
+SAMPLE_SIZE: Final = 100  # nodes; kube-scheduler's smallest sample, which `percentageOfNodesToScore: 1` selects
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -69,10 +69,15 @@ def score_nodes(placing: PodToPlace, occupancy: Occupancy, feasible: Mask, *, ad
     return total
 
 
+def default_sample_size(nodes: int) -> int:
+    """Return at how many feasible nodes kube-scheduler stops without `percentageOfNodesToScore`: 420 of 1,000."""
+    percent = max(5, 50 - nodes // 125)
+    return max(SAMPLE_SIZE, nodes * percent // 100)
+
+
 def scored_share(nodes: int, feasible: int) -> float:
     """Return the share of the feasible nodes that kube-scheduler scores if `percentageOfNodesToScore` is not set."""
-    percent = max(5, 50 - nodes // 125)
-    return min(1.0, max(_ALWAYS_SCORED, nodes * percent // 100) / max(1, feasible))
+    return min(1.0, default_sample_size(nodes) / max(1, feasible))
 
 
 def chance_to_score(wanted: Mask, feasible: Mask) -> float:

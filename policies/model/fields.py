@@ -200,7 +200,8 @@ class Matching:
         return value
 
 
-_DNS_LABEL: Final = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
+DNS_LABEL: Final = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
+_SUBDOMAIN: Final = rf"{DNS_LABEL}(\.{DNS_LABEL})*"
 _QUALIFIED: Final = r"[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?"
 _DNS_WORDS: Final = "up to 63 lowercase letters, digits and -, beginning and ending with a letter or digit"
 _LABEL_WORDS: Final = "up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
@@ -244,19 +245,18 @@ Query = Annotated[
 ]
 Matchers = Annotated[str, AfterValidator(matchers), WithJsonSchema({"type": "string", "format": "label matchers"})]
 FilePath = Annotated[str, AfterValidator(Matching(r"/.+", "file", "an absolute path, such as /etc/bayplan/token"))]
-Name = Annotated[str, AfterValidator(Matching(_DNS_LABEL, "name", _DNS_WORDS, longest=63))]
-Namespace = Annotated[str, AfterValidator(Matching(_DNS_LABEL, "namespace", _DNS_WORDS, longest=63))]
+Name = Annotated[str, AfterValidator(Matching(DNS_LABEL, "name", _DNS_WORDS, longest=63))]
+Namespace = Annotated[str, AfterValidator(Matching(DNS_LABEL, "namespace", _DNS_WORDS, longest=63))]
 EVERYWHERE: Final = "*"
 NamespaceOrAll = Annotated[
-    str, AfterValidator(Matching(rf"\*|{_DNS_LABEL}", "namespace", f'"*", or {_DNS_WORDS}', longest=63))
+    str, AfterValidator(Matching(rf"\*|{DNS_LABEL}", "namespace", f'"*", or {_DNS_WORDS}', longest=63))
 ]
-_SUBDOMAIN: Final = rf"{_DNS_LABEL}(\.{_DNS_LABEL})*"
 SchedulerName = Annotated[  # GKE's has a prefix
     str, AfterValidator(Matching(rf"({_SUBDOMAIN}/)?{_SUBDOMAIN}", "scheduler name", _DNS_WORDS, longest=253))
 ]
 ApiVersion = Annotated[
     str,
-    AfterValidator(Matching(rf"v1|{_DNS_LABEL}(\.{_DNS_LABEL})*/{_DNS_LABEL}", "API version", "group/version, or v1")),
+    AfterValidator(Matching(rf"v1|{_SUBDOMAIN}/{DNS_LABEL}", "API version", "group/version, or v1")),
 ]
 KindName = Annotated[str, AfterValidator(Matching(r"[A-Z][A-Za-z0-9]*", "kind", "a name such as CloneSet"))]
 SeriesLabel = Annotated[
@@ -266,7 +266,7 @@ LabelKey = Annotated[
     str,
     AfterValidator(
         Matching(
-            rf"({_DNS_LABEL}(\.{_DNS_LABEL})*/)?{_QUALIFIED}",
+            rf"({_SUBDOMAIN}/)?{_QUALIFIED}",
             "label key",
             f"[domain/]name, where name is {_LABEL_WORDS}",
         )
@@ -276,7 +276,7 @@ ExtendedResource = Annotated[
     str,
     AfterValidator(
         Matching(
-            rf"(?!.*kubernetes\.io/){_DNS_LABEL}(\.{_DNS_LABEL})*/{_QUALIFIED}",
+            rf"(?!.*kubernetes\.io/){_SUBDOMAIN}/{_QUALIFIED}",
             "extended resource",
             "domain/name outside kubernetes.io, such as nvidia.com/gpumem",
         )
@@ -286,7 +286,7 @@ ResourceGroup = Annotated[
     str,
     AfterValidator(
         Matching(
-            rf"(?!.*kubernetes\.io$){_DNS_LABEL}(\.{_DNS_LABEL})*",
+            rf"(?!.*kubernetes\.io$){_SUBDOMAIN}",
             "resource group",
             "a domain outside kubernetes.io, such as nvidia.com",
         )

@@ -32,6 +32,7 @@ from policies.model.document import (
 from policies.model.fields import FROM_TEXT, Location, Remark, Section, all_warnings, shown
 from policies.model.merging import PRESET, MergedPolicy
 from policies.model.policy import Policy
+from policies.model.policy_warnings import policy_warnings
 from policies.model.presets import preset_text
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import settings_class
@@ -224,7 +225,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     dropped = [*removed.drop_removed_settings(document)]
     _restore_types(merged)
     policy = validate_document(document, Policy)
-    remarks = [*all_warnings(policy), *_mistaken_units(policy, document)]
+    remarks = [*policy_warnings(policy), *all_warnings(policy), *_mistaken_units(policy, document)]
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),

@@ -42,7 +42,7 @@ class MergedPolicy:
         *,
         file: str,
         keys_at: Callable[[Location], Collection[str]],
-        default_list: Callable[[Location, object], list[Any] | None] = lambda _at, _data: None,
+        default_list: Callable[[Location, object], list[Any] | None],
     ) -> None:
         """Merge the documents of a text.
 

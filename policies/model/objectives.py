@@ -7,14 +7,13 @@ from typing import Annotated, Final, Literal, NamedTuple
 
 from pydantic import AfterValidator, Field
 
-from policies.model.fields import Matchers, Matching, Name, Remark, Section, shown
+from policies.model.fields import DNS_LABEL, EVERYWHERE, Matchers, Matching, Name, Remark, Section, shown
 
 RANGES: Final = (60.0, 150.0, 300.0)  # seconds; a pod goes by the shortest that holds enough requests and scrapes
 AVERAGED_OVER: Final = 30.0  # seconds; short, since each sample covers a whole range
 MOST_PRESSURE: Final = 0.1  # share of time spent waiting for a CPU; by then, the p99 of real servers had doubled
 _SENSITIVE: Final = "sensitive"
 _PERCENTILES: Final = (50.0, 75.0, 90.0, 95.0, 98.0, 99.0, 99.5, 99.9)  # few, because each in use costs a query
-_ALL: Final = "*"
 _LONGEST_LINE: Final = 100
 _BOUNDS: Final = (1e-6, 3600.0)
 _UNITS: Final = {
@@ -81,13 +80,15 @@ def parse_objective(line: str) -> LatencyObjective:
     return LatencyObjective(percentile, at_most)
 
 
-_LABEL: Final = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
 _Line = Annotated[str, AfterValidator(lambda line: str(parse_objective(line)))]
 _NamespaceOrAll = Annotated[
-    str, AfterValidator(Matching(rf"\*|{_LABEL}", "namespace", 'the name of a namespace, or "*"', longest=63))
+    str, AfterValidator(Matching(rf"\*|{DNS_LABEL}", "namespace", 'the name of a namespace, or "*"', longest=63))
 ]
 _Workload = Annotated[
-    str, AfterValidator(Matching(rf"{_LABEL}/{_LABEL}(\.{_LABEL})*", "workload", "namespace/name, such as shop/web"))
+    str,
+    AfterValidator(
+        Matching(rf"{DNS_LABEL}/{DNS_LABEL}(\.{DNS_LABEL})*", "workload", "namespace/name, such as shop/web")
+    ),
 ]
 _Metric = Annotated[
     str, AfterValidator(Matching(r"[A-Za-z_:][A-Za-z0-9_:.]*", "metric", "letters, digits, _, : and dots"))
@@ -161,4 +162,4 @@ class Objectives(Section):
 
     def allows(self, namespace: str) -> bool:
         """Return whether the annotation counts in a namespace, provided that it is in scope."""
-        return _ALL in self.namespaces or namespace in self.namespaces
+        return EVERYWHERE in self.namespaces or namespace in self.namespaces

@@ -440,6 +440,13 @@ class Plan(Section):
         return self.trigger != "off"
 
     @property
+    def asked_for(self) -> list[str]:
+        """The keys that ask for plans. Not `relief`, whose requests bring all that they need."""
+        asking = {"trigger": self.makes_room, "violations": self.violations}
+        asking |= {"consolidation": self.consolidation.enabled, "keepRoom": bool(self.keep_room)}
+        return [key for key, asks in asking.items() if asks]
+
+    @property
     def asks_autoscalers(self) -> bool:
         """Whether pending pods may be left to an autoscaler."""
         return self.makes_room and self.wait_for_autoscaler > 0

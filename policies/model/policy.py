@@ -11,21 +11,19 @@ from pydantic.alias_generators import to_camel
 
 from policies.model import enforcing
 from policies.model.buoyancy import Buoyancy
-from policies.model.document import path_text
 from policies.model.drains import Drains
 from policies.model.eviction import PRESET_LIMITS, Eviction, Limit, Steering, tightened
-from policies.model.fields import EVERYWHERE, Location, NamespaceOrAll, Remark, Section, duration_text, seconds
+from policies.model.fields import EVERYWHERE, Location, NamespaceOrAll, Remark, Section, duration_text
 from policies.model.objectives import Objectives
 from policies.model.plan import Plan
-from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, longest_range, placeholders_in
+from policies.model.queries import expand, find_syntax_error, longest_range, placeholders_in
 from policies.model.rules.catalog import Rules, name_conflicts
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
 from policies.model.rules.objectives import ObjectivesRule
 from policies.model.scope import Scheduler, Scope, Selector
-from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, samples_wanted, window_text
+from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, window_text
 from policies.model.slos import Slo
-from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Candidate, EvictionRecord, Urgency
 from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RULE, VIOLATIONS
 from policies.values.pods import Pod, asks_to_go_last, is_stateful
@@ -33,9 +31,7 @@ from policies.values.resources import CPU, MEMORY
 
 # Prometheus rejects range queries with more points per series (see its web/api/v1).
 MOST_STEPS: Final = 11_000
-_FOUR_SLOW_SCRAPES: Final = 240.0  # one a minute, as some charts have it
 DEFAULT_SCHEDULER: Final = "default-scheduler"
-_MOST_NAMED: Final = 3
 _EVENS_OUT: Final = "lowNodeUtilization"
 _JITTER: Final = 3.0  # how much the gaps between samples may vary; cAdvisor's timestamps are uneven
 _HYSTERESIS_LOOKBACK: Final = 600.0  # so that the hysteresis sees how a breach began
@@ -162,17 +158,17 @@ class Policy(Section):
     @property
     def plans_on_demand(self) -> bool:
         """Whether load is measured for plans, and a solver is started, only when pods wait."""
-        return self.paces_plans and self._plans_asked_for() == ["trigger"]
+        return self.paces_plans and self.plan.asked_for == ["trigger"]
 
     @property
     def keeps_planner_ready(self) -> bool:
         """Whether every cycle measures load for plans, and a solver always runs."""
-        return bool(self._plans_asked_for()) and not self.plans_on_demand
+        return bool(self.plan.asked_for) and not self.plans_on_demand
 
     @property
     def expects_rivals(self) -> bool:
         """Whether its only plans are made for a cluster in which other pods ignore reserved room."""
-        return self._plans_asked_for() in ([], ["trigger"])
+        return self.plan.asked_for in ([], ["trigger"])
 
     @property
     def consolidates(self) -> bool:
@@ -197,7 +193,7 @@ class Policy(Section):
     @property
     def has_one_line_objectives(self) -> bool:
         """Whether any workload can have an objective in one line."""
-        return bool(self.objectives.namespaces or self.objectives.latency)
+        return self.objectives.enabled
 
     @property
     def reads_prometheus(self) -> bool:
@@ -256,7 +252,7 @@ class Policy(Section):
     @property
     def needs_steering(self) -> bool:
         """Whether anything in the policy needs its replacements steered: measured load, or plans."""
-        return self.signals.source != "none" or bool(self._plans_asked_for())
+        return self.signals.source != "none" or bool(self.plan.asked_for)
 
     @property
     def steers_by_webhook(self) -> bool:
@@ -346,16 +342,9 @@ class Policy(Section):
 
     def _plans_that_hold_room(self) -> Iterator[Remark]:
         message = "these plans need the extender to reserve room for them, but steering.by is webhook"
-        for key in self._plans_asked_for():
+        for key in self.plan.asked_for:
             if key not in {"consolidation", "trigger"}:
                 yield Remark(at=("plan", key), message=message, about=(("steering", "by"), ("plan", key)))
-
-    def _plans_asked_for(self) -> list[str]:
-        """Return the keys under `plan` that ask for plans. Not `relief`, whose requests bring all that they need."""
-        plan = self.plan
-        asking = {"trigger": plan.makes_room, "violations": plan.violations}
-        asking |= {"consolidation": plan.consolidation.enabled, "keepRoom": bool(plan.keep_room)}
-        return [key for key, asks in asking.items() if asks]
 
     @property
     def evening_out(self) -> dict[str, Selector]:
@@ -377,68 +366,14 @@ class Policy(Section):
                     about=(("rules", name), ("plan", "consolidation", "nodeSelector")),
                 )
 
-    def warnings(self) -> Iterator[Remark]:
-        """Warn about settings whose effect is cancelled or amplified by another section."""
-        yield from enforcing.warnings(self)
-        yield from self._hard_limits()
-        yield from self._without_effect()
-        yield from self._lines_without_effect()
-        if self.reads_prometheus:
-            yield from self._placeholders()
-        if self.plan.active and not self.steers_by_webhook and not self.expects_rivals:
-            yield from self._plans_undone()
-        if self.plan.consolidation.enabled:
-            yield from self._nothing_emptied()
-        if self.plan.consolidation.pack and (why := self._why_nothing_is_packed()):
-            yield Remark(at=("plan", "consolidation", "pack"), message=f"no pod is packed: {why}")
-
-    def _why_nothing_is_packed(self) -> str | None:
-        if self.steers_by_webhook:
-            return "only the extender places new pods, but steering.by is webhook"
-        if not self.signals.with_history:
-            return "no resource in signals has a history, so no peak is known"
-        return None if self.plan.consolidation.mode == "enforce" else "plan.consolidation.mode is not enforce"
-
-    def _nothing_emptied(self) -> Iterator[Remark]:
-        at = ("plan", "consolidation", "mode")
-        if self.plan.consolidation.mode == "enforce" and not self.moves_pods:
-            yield Remark(at=at, message=f"no node is emptied while {self.why_observing()}")
-        for name, selector in self.evening_out.items():
-            if not selector.compiled().requirements:
-                yield Remark(at=at, message=f"no node is emptied: rules.{name} evens out all nodes")
-
-    def _placeholders(self) -> Iterator[Remark]:
-        """Warn about unknown placeholders, short fixed ranges, and queries that lack `$selector`."""
-        selector = self.signals.prometheus.selector
-        unreached = []
-        for at, query in self._queries():
-            for name in placeholders_in(query):
-                if name not in PLACEHOLDERS:
-                    known = ", ".join(f"${known}" for known in PLACEHOLDERS)
-                    yield Remark(at=at, message=f"unknown placeholder ${name}: expected one of {known}")
-            short = next((window for window in fixed_ranges(query) if seconds(window) < _FOUR_SLOW_SCRAPES), None)
-            if short is not None:
-                often = duration_text(seconds(short) / 4)
-                message = f"[{short}] needs a sample every {often}; [$rateWindow] adapts to the scrape interval"
-                yield Remark(at=at, message=message)
-            if selector and selector not in self.signals.asked(query):
-                unreached.append(path_text(at))
-        if unreached:
-            more = f" and {len(unreached) - _MOST_NAMED} more" if len(unreached) > _MOST_NAMED else ""
-            yield Remark(
-                at=("signals", "prometheus", "selector"),
-                message=f"$selector is missing from {', '.join(unreached[:_MOST_NAMED])}{more}: "
-                "without it, a query counts the series of every cluster",
-            )
-
     def broken(self) -> Iterator[Remark]:
         """Yield syntax errors in queries. They are not fatal: Bayplan starts without the broken queries."""
         if self.reads_prometheus:
-            for at, query in self._queries():
+            for at, query in self.queries():
                 if (words := find_syntax_error(query)) is not None:
                     yield Remark(at=at, message=words)
 
-    def _queries(self) -> Iterator[tuple[Location, str]]:
+    def queries(self) -> Iterator[tuple[Location, str]]:
         """Yield every unexpanded query with its location."""
         if self.signals.source == "prometheus":
             for name, resource in self.signals.resources.items():
@@ -448,77 +383,6 @@ class Policy(Section):
             for field, text in (("indicator", slo.indicator), ("age", slo.age)):
                 if text is not None:
                     yield ("slos", index, field), text
-
-    def _hard_limits(self) -> Iterator[Remark]:
-        step = self.signals.step
-        for index, slo in enumerate(self.slos):
-            if samples_wanted(slo.window, step) == 1:
-                yield Remark(
-                    at=("slos", index, "window"),
-                    message=f"{duration_text(slo.window)} holds only one sample at step {duration_text(step)}, so the "
-                    "indicator is not averaged",
-                )
-        if self.signals.resources and self.buoyancy.deschedule_after < step:
-            yield Remark(
-                at=("buoyancy", "descheduleAfter"),
-                message=f"{duration_text(self.buoyancy.deschedule_after)} is less than step ({duration_text(step)}), "
-                "so a single evaluation can cause an eviction",
-            )
-
-    def _without_effect(self) -> Iterator[Remark]:
-        memory = self.signals.resources.get("memory")
-        for name, rule in self.rules.items():
-            if rule.type == "memory" and rule.enabled and memory is not None and memory.pod_per != "allocatable":
-                message = (
-                    "has no effect: signals.resources.memory is not the working set; see the preset recommended-v2"
-                )
-                yield Remark(at=("rules", name), message=message)
-        if not self.needs_steering and not self.unsteered_rules and not self.drains.enabled:
-            message = "with none, no pod is evicted unless `rules` lists a rule that needs no signals"
-            yield Remark(at=("signals", "source"), message=message)
-        if self.steers_by_webhook and self.scope.scheduler_names == (SECOND_SCHEDULER,):
-            message = f"scope.schedulerNames has only {SECOND_SCHEDULER}: list your own, such as {DEFAULT_SCHEDULER}"
-            yield Remark(at=("steering", "by"), message=message)
-        if self.buoyancy.include_slack == "filter" and not self.slos:
-            yield Remark(at=("buoyancy", "includeSlack"), message="'filter' has no effect without any SLO")
-        if self.slos and not self.signals.resources and self.eviction.only_if_node_below != "off":
-            yield Remark(
-                at=("eviction", "onlyIfNodeBelow"),
-                message="headroom is unknown without signals.resources, so SLOs cannot cause evictions; add a "
-                "resource, or set this to off",
-            )
-        for index, slo in enumerate(self.slos):
-            for name in slo.namespaces:
-                if not self.scope.namespaces.cover(name):
-                    message = f"{name!r} is not in scope: no pod is evicted there"
-                    yield Remark(at=("slos", index, "namespaces"), message=message)
-
-    def _lines_without_effect(self) -> Iterator[Remark]:
-        if self.objectives.latency and self.signals.source == "none":
-            yield Remark(at=("objectives", "latency"), message="has no effect: signals.source is none")
-        if self.objectives.histograms and not self.objectives.enabled:
-            yield Remark(at=("objectives", "histograms"), message="has no effect without namespaces or latency")
-        for key, names in (("namespaces", self.objectives.namespaces), ("latency", self.objectives.latency)):
-            for name in names:
-                if name != "*" and not self.scope.namespaces.cover(name.partition("/")[0]):
-                    yield Remark(
-                        at=("objectives", key), message=f"{name!r} is not in scope: objectives there are ignored"
-                    )
-
-    def _plans_undone(self) -> Iterator[Remark]:
-        """Warn about settings that undermine plans. For example, pods outside the scope ignore reservations."""
-        at = ("plan", self._plans_asked_for()[0])
-        end = "may take reserved capacity, which aborts the plan"
-        if DEFAULT_SCHEDULER not in self.scope.scheduler_names:
-            named = ", ".join(self.scope.scheduler_names)
-            message = f"scope.schedulerNames lists only {named}: any pods of {DEFAULT_SCHEDULER} {end}"
-            yield Remark(at=at, message=message, only_with="other-schedulers")
-        if self.scope.namespaces.include:
-            message = f"scope.namespaces.include is set: pods in other namespaces {end}"
-            yield Remark(at=at, message=message, chosen=True)
-        if self.scope.pod_selector.compiled().requirements:
-            message = f"scope.podSelector is not empty: pods that it does not match {end}"
-            yield Remark(at=at, message=message, chosen=True)
 
 
 def scrape_interval(moments: Iterable[float]) -> float | None:
@@ -574,10 +438,11 @@ def with_rate_windows(policy: Policy, windows: Mapping[str, float]) -> Policy:
         for name, signal in signals.resources.items()
     }
     changed: dict[str, Any] = {"resources": resources}
-    if signals.stale_after == _default(Signals, "stale_after") and "staleAfter" not in signals.pinned:
+    if signals.stale_after == Signals.model_fields["stale_after"].default and "staleAfter" not in signals.pinned:
         changed["stale_after"] = longest  # tolerate as many lost samples as the default does
     slowest = max((resource.rate_window for resource in resources.values()), default=DEFAULT_RATE_WINDOW)
-    if buoyancy.deschedule_after == _default(Buoyancy, "deschedule_after") and "descheduleAfter" not in signals.pinned:
+    is_default = buoyancy.deschedule_after == Buoyancy.model_fields["deschedule_after"].default
+    if is_default and "descheduleAfter" not in signals.pinned:
         # A longer window keeps a burst visible in the rates for correspondingly longer.
         after = buoyancy.deschedule_after + max(0.0, slowest - DEFAULT_RATE_WINDOW)
         buoyancy = buoyancy.model_copy(update={"deschedule_after": after})
@@ -627,10 +492,6 @@ def _with_window(query: str, window: float) -> str:
 
 def _uses_rate_window(query: str) -> bool:
     return "rateWindow" in placeholders_in(query)
-
-
-def _default(section: type[Signals | Buoyancy], field: str) -> object:
-    return section.model_fields[field].default
 
 
 def enforcing_in(policy: Policy, *namespaces: str) -> Policy:

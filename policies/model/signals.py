@@ -213,7 +213,7 @@ class ResourceSignal(Section):
             yield Remark(at=("workload",), message="has no effect: the resource is not additive")
         if self.history is not None and (self.workload is None or not self.additive):
             yield Remark(at=("history",), message="has no effect: it needs an additive resource with a workload query")
-        if self.pressure is None and "gate" in self.model_fields_set and self.gate != _field_default("gate"):
+        if self.pressure is None and self.gate != ResourceSignal.model_fields["gate"].default:
             yield Remark(at=("gate",), message="has no effect: there is no pressure query")
 
     def queries(self) -> dict[str, str]:
@@ -225,10 +225,6 @@ class ResourceSignal(Section):
 def window_text(window: float) -> str:
     """Format seconds as a PromQL range, which cannot have fractions."""
     return duration_text(window) if window % 1 == 0 else f"{max(1, round(window * 1000))}ms"
-
-
-def _field_default(name: str) -> object:
-    return ResourceSignal.model_fields[name].default
 
 
 class Signals(Section):

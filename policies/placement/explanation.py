@@ -14,7 +14,8 @@ from policies.buoyancy.ranking import Ratings, rate_node
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import kept_room
 from policies.eviction.reservations import NOTHING_RESERVED, reserved_nodes
-from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
+from policies.placement.filter import FilterDecision, PlacementView, decide_filter
+from policies.placement.filter_reasons import TEXTS, Reason
 from policies.placement.immovable_pods import CHOSEN_SCORE, Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption

@@ -15,6 +15,7 @@ from numpy.typing import NDArray
 from policies.feasibility.node_filters import tolerated
 from policies.feasibility.occupancy import Counts, Mask
 from policies.feasibility.preferences import avoids, preferences_of, spread_term
+from policies.feasibility.scheduler_scores import HOSTNAME
 from policies.placement.filter import PlacementView, decide_filter
 from policies.placement.node_columns import NodeColumns
 from policies.placement.prioritize import decide_prioritize
@@ -25,7 +26,6 @@ from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 
 type _Costs = NDArray[np.float64]
 
-_HOSTNAME: Final = "kubernetes.io/hostname"
 _TAINT_WEIGHT: Final = 1.5  # kube-scheduler weighs taints by 3, and the other kinds by 2
 _CLEARLY: Final = 0.05  # missing the heaviest term costs 1
 _FIRST_FEW: Final = 20
@@ -70,7 +70,7 @@ def _is_plainly_met(pod: Pod, sample: Collection[str], view: PlacementView, colu
     own = pod.constraints
     wishes = preferences_of(pod)
     terms = [*wishes.pods, *((-1, spread_term(constraint, pod.namespace)) for constraint in wishes.spread)]
-    key, *more = {term.topology_key for weight, term in terms if weight > 0 or term.topology_key != _HOSTNAME} or {""}
+    key, *more = {term.topology_key for weight, term in terms if weight > 0 or term.topology_key != HOSTNAME} or {""}
     domains = columns.count_domains(key) if key else 0
     if more or domains > _FIRST_FEW:
         return False

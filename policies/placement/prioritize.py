@@ -81,13 +81,11 @@ def lacks_overloaded_node(rows: Counts, ranking: RiskRanking, ratings: Ratings) 
 
 
 def _scores_favouring(chosen: str, names: Collection[str], ratings: Ratings) -> list[int]:
-    """Give the chosen node the best score."""
     # kube-scheduler may still prefer another node. The others get 1, or 0 if overloaded, so that it avoids those.
     return [CHOSEN_SCORE if name == chosen else int(name not in ratings.below) for name in names]
 
 
 def _buoyancy_scores(names: Collection[str], ratings: Ratings) -> list[int]:
-    """Return each node's buoyancy score."""
     scores = [*map(ratings.scores.get, names)]
     if None not in scores:
         return scores  # type: ignore[return-value]  # no None is left; a copy would double the cost

@@ -18,17 +18,11 @@ import numpy as np
 
 from policies.buoyancy.saturation import Flags
 from policies.eviction.verdict.platforms import other_platforms
+from policies.feasibility.scheduler_scores import SAMPLE_SIZE, default_sample_size
 from policies.placement.filter import PlacementView, decide_filter, most_refusals
 from policies.values.pods import Pod
 
-SAMPLE_SIZE: Final = 100  # nodes; kube-scheduler's smallest sample, which `percentageOfNodesToScore: 1` selects
 _NODES_UNSEEN: Final = 5  # kube-scheduler and the extender learn of new and removed nodes at different moments
-
-
-def default_sample_size(nodes: int) -> int:
-    """Return at how many feasible nodes kube-scheduler stops without `percentageOfNodesToScore`: 420 of 1,000."""
-    percent = max(5, 50 - nodes // 125)
-    return max(SAMPLE_SIZE, nodes * percent // 100)
 
 
 @lru_cache(maxsize=8)

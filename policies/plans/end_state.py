@@ -14,8 +14,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
+from policies.feasibility.attachments import attachments, replica_attachments, why_attach_limits_unknown
 from policies.feasibility.node_filters import HOST_PORTS, RESOURCES
-from policies.feasibility.occupancy import Occupancy, attachments, replica_attachments, why_attach_limits_unknown
+from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import AFFINITY, ATTACH_LIMITS, PREDICATES, held_by_terminating
 from policies.feasibility.replacement import NO_SCHEDULER_RULES, Replacements
 from policies.model.scope import Scheduler

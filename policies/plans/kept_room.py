@@ -72,7 +72,7 @@ def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
 def moves_left(context: EvictionContext) -> int:
     """Return how many pods the next `keepRoom` plan may move within the limits of `plan.room`."""
     limits = context.policy.plan.room
-    recent = context.view.records_after(context.now - DAY)
+    recent = context.view.records.after(context.now - DAY)
     used = sum(record.rule == KEEP_ROOM and context.counts(record) for record in recent)
     return max(0, min(limits.max_moves, limits.max_moves_per_day - used))
 

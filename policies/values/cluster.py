@@ -14,7 +14,6 @@ from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, CsiDriver, CsiNode, NodeStorage, StorageClass, Volume, VolumeAttachment
 from policies.values.workload_kinds import (
-    DAEMON_SET,
     DEPLOYMENT,
     JOB,
     KINDS,
@@ -44,7 +43,6 @@ NAMESPACES: Final = "namespaces"
 DEPLOYMENTS: Final = DEPLOYMENT.resource
 REPLICA_SETS: Final = REPLICA_SET.resource
 STATEFUL_SETS: Final = STATEFUL_SET.resource
-DAEMON_SETS: Final = DAEMON_SET.resource
 JOBS: Final = JOB.resource
 POD_GROUPS: Final = "podgroups"
 COSCHEDULED: Final = "podgroups.scheduling.x-k8s.io"

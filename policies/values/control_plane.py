@@ -5,7 +5,7 @@ from typing import Final
 # RKE writes `controlplane`. Its `etcd` may be a node's only role, as in RKE2 and k3s. `arbiter` is OpenShift's third
 # member of etcd, `api-server` is from kOps, and `controller` from Typhoon.
 ROLES: Final = frozenset({"control-plane", "master", "controlplane", "etcd", "arbiter", "api-server", "controller"})
-# The keys of labels or taints, with any value.
+# The keys of labels or taints, with any value. They are written out, since the manual finds them in the source.
 ROLE_MARKS: Final = frozenset(
     {
         "node-role.kubernetes.io/control-plane",

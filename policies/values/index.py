@@ -295,11 +295,6 @@ class ClusterIndex:
         """The number of observed evictions of other schedulers' pods."""
         return len(self.records.where(_is_hypothetical))
 
-    @property
-    def record_list(self) -> tuple[EvictionRecord, ...]:
-        """All records, oldest first."""
-        return self.records.where()
-
     @cached_property
     def records_of(self) -> Mapping[WorkloadRef | None, tuple[EvictionRecord, ...]]:
         """The records of each workload, oldest first."""
@@ -323,10 +318,6 @@ class ClusterIndex:
     def pod_records(self, uid: str) -> tuple[EvictionRecord, ...]:
         """Return the records of one pod, oldest first."""
         return self.records_of_pod.get(uid, ()) if self.records else ()
-
-    def records_after(self, time: float) -> tuple[EvictionRecord, ...]:
-        """Return the records that are dated later than a time, oldest first."""
-        return self.records.after(time)
 
     def workload_records(self, ref: WorkloadRef | None) -> tuple[EvictionRecord, ...]:
         """Return the records of one workload, oldest first."""

@@ -8,7 +8,8 @@ from typing import Final
 import numpy as np
 
 from policies.feasibility.occupancy import Mask
-from policies.placement.sampling import SAMPLE_SIZE, draw_sample
+from policies.feasibility.scheduler_scores import SAMPLE_SIZE
+from policies.placement.sampling import draw_sample
 from simulator.kube.objects import KINDS, Failure, Raw
 from simulator.kube.server import ApiServer
 from simulator.kube.store import StoreChange, key_of

@@ -16,7 +16,7 @@ from policies.model.buoyancy import Buoyancy
 from policies.model.plan import Plan
 from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
-from policies.placement.filter import Reason
+from policies.placement.filter_reasons import Reason
 from policies.placement.preempt import EMPTIED, PLAN_FIRST, PLANNED
 from policies.values.evictions import RecordState
 from policies.values.plans import PlanSlot

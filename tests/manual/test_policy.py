@@ -7,11 +7,11 @@ import pytest
 import yaml
 
 from manual import policy as policy_page
+from manual.policy.settings_list import _LINKED
 from policies.model.fields import Section
 from policies.model.loading import fields_by_yaml_key, load, load_preset, policy_to_dict, section_at
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
-from policies.model.settings_list import _LINKED
 
 PAGE = policy_page.render()
 ROW = re.compile(r"^\| `([^`]+)` \(.*?\) \| (.*?) \| ", re.MULTILINE)

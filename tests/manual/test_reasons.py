@@ -13,7 +13,7 @@ from manual.reasons.preset_values import with_preset_values
 from policies.eviction.checks.two_copies import Copies
 from policies.model.loading import field_at
 from policies.model.policy import Policy
-from policies.placement.filter import TEXTS, Reason
+from policies.placement.filter_reasons import TEXTS, Reason
 from policies.plans.purposes.registry import PURPOSES
 from policies.values.consolidation import StayReason
 from policies.values.drains import PassCause

@@ -7,7 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.model.scope import Namespaces, Scope, Selector
-from policies.placement.filter import Reason, decide_filter
+from policies.placement.filter import decide_filter
+from policies.placement.filter_reasons import Reason
 from policies.scope import PodScope, owners, steered_nodes, steers, workload_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState

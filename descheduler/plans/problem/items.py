@@ -18,16 +18,8 @@ from descheduler.plans.problem.partition import PodPartition
 from descheduler.solver.problem import Domains, Gang
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, without_moves
-from policies.feasibility.occupancy import (
-    UNLIMITED,
-    Mask,
-    NodeRows,
-    Occupancy,
-    PodIndex,
-    attachments,
-    attachments_unused_by,
-    node_attach_limits,
-)
+from policies.feasibility.attachments import UNLIMITED, attachments, attachments_unused_by, node_attach_limits
+from policies.feasibility.occupancy import Mask, NodeRows, Occupancy, PodIndex
 from policies.plans.node_bound_pods import granted
 from policies.plans.trimming import GangNeed, gang_needs
 from policies.values.cluster import Cluster
@@ -316,7 +308,7 @@ def attachment_amounts(layout: ProblemLayout) -> Amounts:
 
 def _limited(layout: ProblemLayout, needs: Sequence[Counter[str]]) -> Iterator[CsiAttachSlots]:
     for driver in sorted({name for need in needs for name in need}):
-        most = node_attach_limits(layout.rows, driver, layout.cluster)
+        most = node_attach_limits(layout.rows.nodes, driver, layout.cluster)
         if not (most < UNLIMITED).any():
             continue
         yield CsiAttachSlots(

@@ -11,10 +11,7 @@ from policies.eviction.checks.storage import why_devices_uncounted
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, representative_pod
 from policies.eviction.verdict.surge_or_evict import release_for_plan
-from policies.feasibility.occupancy import (
-    attachments,
-    why_attach_limits_unknown,
-)
+from policies.feasibility.attachments import attachments, why_attach_limits_unknown
 from policies.feasibility.replacement import Replacements
 from policies.plans.autoscalers import check_autoscaler
 from policies.plans.coming_room import left_to_coming_room

@@ -24,8 +24,7 @@ from typing import Final, overload
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.buoyancy.headroom import BatchMoveScores, lacks_headroom, move_effects
-from policies.buoyancy.move_effects import UNCOUNTABLE_MARGIN
+from policies.buoyancy.headroom import UNCOUNTABLE_MARGIN, BatchMoveScores, lacks_headroom, move_effects
 from policies.buoyancy.saturation import below
 from policies.eviction.checks.history import moves_that_led_to
 from policies.eviction.context import EvictionContext

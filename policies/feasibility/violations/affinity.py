@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Occupancy, PodIndex, term_matches_pod
 from policies.feasibility.violations.base import (
-    EnforcedByScheduler,
+    Check,
     Violation,
     domain_of,
     is_movable,
@@ -19,7 +19,7 @@ from policies.values.index import WITH_AFFINITY
 from policies.values.pods import Pod, PodTerm
 
 
-class AffinityCheck(EnforcedByScheduler):
+class AffinityCheck(Check):
     """Finds pods that have no partner in their topology domain, although there is one elsewhere.
 
     Nothing is found while a partner is unscheduled or its workload is rolling out, because it may yet arrive.

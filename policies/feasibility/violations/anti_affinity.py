@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from policies.feasibility.occupancy import Occupancy, term_matches_pod
 from policies.feasibility.violations.base import (
-    EnforcedByScheduler,
+    Check,
     Violation,
     broken_groups,
     by_disruption,
@@ -39,7 +39,7 @@ class _Conflict:
         return f"{pod} shares {self.domain} with {owner}, against that pod's required anti-affinity"
 
 
-class AntiAffinityCheck(EnforcedByScheduler):
+class AntiAffinityCheck(Check):
     """Finds pods that share a topology domain although the required anti-affinity of one of them forbids it.
 
     Either pod may move, because kube-scheduler applies a term in both directions.

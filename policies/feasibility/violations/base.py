@@ -1,8 +1,8 @@
 """The types that all checks for violations share, and the pods that they look at."""
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Protocol
 
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Occupancy, shortlist
@@ -26,27 +26,19 @@ class Violation:
     moves: int = 1
 
 
-class Check(Protocol):
+class Check(ABC):
     """Finds the violations of one kind of constraint."""
 
+    @abstractmethod
     def find(self, occupancy: Occupancy) -> Iterator[Violation]:
         """Yield the violations among the pods on usable nodes."""
-        ...
 
+    @abstractmethod
     def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
         """Return whether a pod must still move, given the moves that `occupancy` expects."""
-        ...
 
-    def wrong_nodes(self, occupancy: Occupancy) -> Iterator[RejectedNodes]:
-        """Yield the nodes that are no cure, although kube-scheduler's filters may accept them."""
-        ...
-
-
-class EnforcedByScheduler:
-    """A base class for the checks of constraints that kube-scheduler applies to the replacement too."""
-
-    def wrong_nodes(self, occupancy: Occupancy) -> Iterator[RejectedNodes]:  # noqa: ARG002  # the protocol's signature
-        """Yield nothing: every node that passes kube-scheduler's filters is a cure."""
+    def wrong_nodes(self, occupancy: Occupancy) -> Iterator[RejectedNodes]:  # noqa: ARG002  # for subclasses
+        """Yield the nodes that are no cure, although kube-scheduler's filters may accept them. Usually none is."""
         yield from ()
 
 

@@ -1,13 +1,13 @@
 """Violations that depend on a pod's node alone: taints, node affinity and node conditions."""
 
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import ClassVar, Final
 
 from policies.feasibility.node_filters import RejectedNodes, tolerated
 from policies.feasibility.occupancy import Occupancy
-from policies.feasibility.violations.base import EnforcedByScheduler, Violation, remains
+from policies.feasibility.violations.base import Check, Violation, remains
 from policies.model.rules.violations import NamedCondition
 from policies.scope import FARGATE
 from policies.values.cluster import Node, NodeCondition, Taint
@@ -20,7 +20,7 @@ from policies.values.taints import is_selected, is_temporary
 _NO_SCHEDULE: Final = "NoSchedule"
 
 
-class _NodeCheck(EnforcedByScheduler, ABC):
+class _NodeCheck(Check):
     """A check that finds one violation for each pod that its node does not suit."""
 
     constraint: ClassVar[str]

@@ -14,7 +14,7 @@ from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Codes, Counts, Mask, Occupancy
 from policies.feasibility.pod_filters import eligible_nodes
 from policies.feasibility.violations.base import (
-    EnforcedByScheduler,
+    Check,
     Violation,
     broken_groups,
     by_disruption,
@@ -141,7 +141,7 @@ class _Skew:
         return int(np.maximum(counts - self._least(counts) - self.constraint.max_skew, 0).sum())
 
 
-class SpreadCheck(EnforcedByScheduler):
+class SpreadCheck(Check):
     """Finds pods in a domain that exceeds their `maxSkew`, or on a node that lacks their topology key.
 
     Only pods that have the constraint are moved. kube-scheduler could put any other counted pod straight back.

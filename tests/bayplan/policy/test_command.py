@@ -10,8 +10,8 @@ from click.testing import CliRunner, Result
 
 from bayplan.cli import main
 from bayplan.policy.command import load_preset, preset_names, preset_text
-from policies.model.reference import json_schema
 from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
+from policies.model.schema import json_schema
 from sources.policy_file import read_policy
 
 KEYS = (

@@ -8,7 +8,8 @@ from extender.http.packed_calls import filter_packed
 from extender.http.packed_names import IndexedNames
 from policies.feasibility.preferences import ZONE
 from policies.model.loading import load
-from policies.placement.filter import PlacementView, Reason, decide_filter
+from policies.placement.filter import PlacementView, decide_filter
+from policies.placement.filter_reasons import Reason
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.siblings import Siblings
 from policies.values.pods import Owner

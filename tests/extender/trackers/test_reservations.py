@@ -9,7 +9,7 @@ from extender.handler import ExtenderHandler
 from extender.http.packed_calls import filter_packed
 from extender.trackers.reservations import ReservationTracker
 from policies.eviction.reservations import ReservedNodes
-from policies.placement.filter import Reason
+from policies.placement.filter_reasons import Reason
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState, Verification
 from policies.values.pods import Owner

@@ -8,7 +8,7 @@ from extender.caches import PodAndNodeCache
 from extender.waiting.detours import DetourTracker
 from policies.buoyancy.ranking import Ratings
 from policies.eviction.reservations import Reservation, ReservedNodes
-from policies.placement.filter import Reason
+from policies.placement.filter_reasons import Reason
 from policies.placement.node_columns import NodeColumns
 from policies.values.cluster import Node, Taint
 from policies.values.pods import NOT_IN_SAMPLE, Constraints, HostPort, PodTerm, Preferences

@@ -11,20 +11,23 @@ from hypothesis import strategies as st
 from policies.buoyancy.assumed_load import (
     LoadChange,
     LoadChanges,
-    PodPopulation,
+    LoadEstimator,
+    PodTransition,
     SampleWindow,
     assumed_loads,
     assumed_node_load,
     full_capacity,
-    loads_of,
     newest_samples,
+    recent_bindings,
     unseen_share,
-    use_ratio,
     with_load,
 )
 from policies.buoyancy.node_scores import score_nodes
-from policies.buoyancy.saturation import Anchors
-from policies.values.pods import Phase, Pod
+from policies.buoyancy.saturation import Anchors, Saturation
+from policies.model.signals import Signals
+from policies.scope import workload_of
+from policies.values.pods import Pod
+from policies.values.signals import Floats
 from tests.builders import make_node, make_pod
 from tests.policies.buoyancy.histories import NOW, make_saturation, make_signals
 
@@ -62,14 +65,6 @@ def test_without_a_capacity_there_is_no_assumed_load(capacity: float) -> None:
 @pytest.mark.parametrize("use", [math.inf, math.nan])
 def test_a_use_that_is_no_number_assumes_nothing(use: float) -> None:
     assert assumed_node_load([LoadChange(at=1001.0, use=use)], sampling=MINUTE, full_capacity=4.0) == 0.0
-
-
-@pytest.mark.parametrize(
-    ("use", "requested", "ratio"),
-    [(1.0, 2.0, 0.5), (0.0, 2.0, 0.0), (None, 2.0, 1.0), (1.0, 0.0, 1.0), (-1.0, 2.0, 1.0), (math.nan, 2.0, 1.0)],
-)
-def test_ratio_is_1_without_history(use: float | None, requested: float, ratio: float) -> None:
-    assert use_ratio(use, requested) == ratio
 
 
 def test_load_never_takes_a_score_below_0_nor_makes_a_missing_one_known() -> None:
@@ -124,18 +119,19 @@ def bound(name: str, *, ago: float, node: str = "n1", **changes: Any) -> Pod:
     return make_pod(name, node=node, cpu=500, bound_at=NOW - ago, **changes)
 
 
+def loads_of(saturation: Saturation, signals: Signals, pods: list[Pod], **changes: Any) -> Floats:
+    estimator = LoadEstimator(saturation=saturation, signals=signals, **({"nodes": NODES} | changes))
+    return estimator.of_all(recent_bindings(pods, signals=signals, now=NOW))
+
+
 def test_fc_054_pods_just_assigned_are_counted_in_the_filter_and_not_twice() -> None:
     pods = [bound(f"p{number}", ago=10) for number in range(3)]
     before = make_saturation({"cpu": {"n1": [0.7], "n2": [0.2]}}, age=15.0)
     after = make_saturation({"cpu": {"n1": [1.075], "n2": [0.2]}}, age=0.0)
     signals = make_signals("cpu", rate_window=0.0)
 
-    unseen = score_nodes(
-        before, include_slack="off", loads=loads_of(before, signals, PodPopulation(nodes=NODES, pods=pods))
-    )
-    seen = score_nodes(
-        after, include_slack="off", loads=loads_of(after, signals, PodPopulation(nodes=NODES, pods=pods))
-    )
+    unseen = score_nodes(before, include_slack="off", loads=loads_of(before, signals, pods))
+    seen = score_nodes(after, include_slack="off", loads=loads_of(after, signals, pods))
 
     assert unseen["n1"].filter_buoyancy == pytest.approx(-0.075)
     assert unseen.marked(0.1) == {"n1"}
@@ -146,7 +142,7 @@ def test_n17_for_a_node_of_a_cluster() -> None:
     saturation = make_saturation({"cpu": {"n1": [0.7], "n2": [0.2]}})
     pods = [bound(f"p{number}", ago=15) for number in range(3)]
 
-    loads = loads_of(saturation, make_signals("cpu"), PodPopulation(nodes=NODES, pods=pods))
+    loads = loads_of(saturation, make_signals("cpu"), pods)
 
     assert loads[0].tolist() == pytest.approx([0.28125, 0.0])
 
@@ -154,25 +150,25 @@ def test_n17_for_a_node_of_a_cluster() -> None:
 def test_pods_that_went_subtract() -> None:
     saturation = make_saturation({"cpu": {"n1": [0.7], "n2": [0.2]}})
 
-    loads = loads_of(saturation, make_signals("cpu"), PodPopulation(nodes=NODES, gone=[(bound("p", ago=900), NOW + 1)]))
+    estimator = LoadEstimator(saturation=saturation, signals=make_signals("cpu"), nodes=NODES)
+
+    loads = estimator.of_all([PodTransition(NOW + 1, bound("p", ago=900), "default/web", ended=True)])
 
     assert loads[0].tolist() == pytest.approx([-0.125, 0.0])
 
 
 def test_ratio_scales_the_request() -> None:
     saturation = make_saturation({"cpu": {"n1": [0.7], "n2": [0.2]}})
-    population = PodPopulation(
-        nodes=NODES, pods=[bound("p", ago=-1)], ratio=lambda pod, _: 0.5 if pod.name == "p" else 1.0
-    )
+    pod = bound("p", ago=-1)
+    ratios = {(workload_of(pod), "cpu"): 0.5}
 
-    assert loads_of(saturation, make_signals("cpu"), population)[0, 0] == pytest.approx(0.0625)
+    assert loads_of(saturation, make_signals("cpu"), [pod], ratios=ratios)[0, 0] == pytest.approx(0.0625)
 
 
 @pytest.mark.parametrize(
     "pod",
     [
         bound("old", ago=61),
-        bound("ended", ago=-1, phase=Phase.SUCCEEDED),
         bound("elsewhere", ago=-1, node="ghost"),
         make_pod("pending", node=None),
     ],
@@ -181,17 +177,15 @@ def test_ratio_scales_the_request() -> None:
 def test_who_adds_nothing(pod: Pod) -> None:
     saturation = make_saturation({"cpu": {"n1": [0.7], "n2": [0.2]}})
 
-    assert not loads_of(saturation, make_signals("cpu"), PodPopulation(nodes=NODES, pods=[pod])).any()
+    assert not loads_of(saturation, make_signals("cpu"), [pod]).any()
 
 
 def test_resources_that_do_not_add_up_and_nodes_that_declare_nothing_carry_no_load() -> None:
     saturation = make_saturation({"cpu": {"n1": [0.7], "n2": [0.2]}})
-    population = PodPopulation(
-        nodes={"n2": make_node("n2", cpu=0)}, pods=[bound("p", ago=-1), bound("q", ago=-1, node="n2")]
-    )
+    pods = [bound("p", ago=-1), bound("q", ago=-1, node="n2")]
 
-    assert not loads_of(saturation, make_signals("cpu", additive=False), population).any()
-    assert not loads_of(saturation, make_signals("cpu"), population).any()
+    assert not loads_of(saturation, make_signals("cpu", additive=False), pods).any()
+    assert not loads_of(saturation, make_signals("cpu"), pods, nodes={"n2": make_node("n2", cpu=0)}).any()
 
 
 def test_a_node_of_unknown_age_counts_as_sampled_now() -> None:

@@ -23,6 +23,15 @@ def test_use_is_divided_by_the_requests_of_all_pods() -> None:
     assert use_ratios(HISTORY, signals=SIGNALS, requested=requested, turns=[]) == {("default/web", "cpu"): 0.5}
 
 
+@pytest.mark.parametrize(("use", "ratio"), [(0.0, 0.0), (-1.0, 1.0)])
+def test_a_use_of_0_counts_and_a_negative_one_does_not(use: float, ratio: float) -> None:
+    history = make_history({"n1": {"cpu": 0.5, "llc": 0.1}}, workloads={"default/web": use})
+
+    ratios = use_ratios(history, signals=SIGNALS, requested={"default/web": {"cpu": 2000}}, turns=[])
+
+    assert ratios == {("default/web", "cpu"): ratio}
+
+
 def test_pods_that_came_just_now_are_not_in_the_measured_use_yet() -> None:
     turns = [make_turn(at=NOW - 30), make_turn(at=NOW - 90), make_turn(at=NOW - 5, ended=True)]
 

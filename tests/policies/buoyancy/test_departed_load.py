@@ -32,7 +32,9 @@ WEB = WorkloadRef("Deployment", "default", "web")
 
 @pytest.mark.parametrize("state", [RecordState.INTENT, RecordState.ACCEPTED, RecordState.UNKNOWN])
 def test_what_may_have_happened_is_believed(state: RecordState) -> None:
-    found = read_records([make_record(state=state, evidence={"pod.cpu": 0.2, "grace": 0.0})], make_cluster())
+    found = read_records(
+        [make_record(state=state, evidence={"pod.cpu": 0.2, "grace": 0.0})], make_cluster(), policy=make_policy()
+    )
 
     assert [(one.node, one.at, one.scores) for one in found.departures] == [("n1", NOW - 60, {"cpu": 0.2})]
 
@@ -45,14 +47,14 @@ def test_what_may_have_happened_is_believed(state: RecordState) -> None:
 def test_a_pod_that_is_gone_left_at_the_end_of_its_grace_at_the_latest(
     evidence: dict[str, float], left_at: float
 ) -> None:
-    found = read_records([make_record(evidence=evidence)], make_cluster())
+    found = read_records([make_record(evidence=evidence)], make_cluster(), policy=make_policy())
 
     assert found.departures[0].at == left_at
 
 
 @pytest.mark.parametrize("state", [RecordState.REFUSED, RecordState.OBSERVED])
 def test_what_did_not_happen_is_not(state: RecordState) -> None:
-    found = read_records([make_record(state=state, workload=WEB)], make_cluster())
+    found = read_records([make_record(state=state, workload=WEB)], make_cluster(), policy=make_policy())
 
     assert (found.departures, found.last_by_node, found.last_by_workload) == ((), {}, {})
 
@@ -60,7 +62,7 @@ def test_what_did_not_happen_is_not(state: RecordState) -> None:
 def test_the_last_eviction_of_each_node_and_workload_is_kept() -> None:
     records = [make_record("a", ago=90, workload=WEB), make_record("b", ago=30), make_record("c", ago=60, workload=WEB)]
 
-    found = read_records(records, make_cluster())
+    found = read_records(records, make_cluster(), policy=make_policy())
 
     assert found.last_by_node == {"n1": NOW - 30}
     assert found.last_by_workload == {WEB: NOW - 60}
@@ -76,7 +78,7 @@ def test_the_last_eviction_of_each_node_and_workload_is_kept() -> None:
     ids=["ending", "ended", "running on"],
 )
 def test_a_pod_that_is_still_ending_has_not_left_yet(pod: Pod, left_at: float) -> None:
-    found = read_records([make_record("gone")], make_cluster(pods=[pod]))
+    found = read_records([make_record("gone")], make_cluster(pods=[pod]), policy=make_policy())
 
     assert found.departures[0].at == left_at
     assert found.last_by_node == {"n1": NOW - 60}
@@ -223,7 +225,7 @@ def test_a_node_waits_for_a_pod_only_near_the_ends_of_its_grace(grace, ago, subt
     pod = make_pod("gone", terminating=True, grace_seconds=grace, grace_ends_at=NOW - ago + grace)
     record = make_record("gone", evidence={"pod.cpu": 0.2, "pod.memory": 0.3})
 
-    found = read_records([record], make_cluster(pods=[pod]))
+    found = read_records([record], make_cluster(pods=[pod]), policy=make_policy())
 
     assert [one.scores for one in found.departures] == subtracted
 

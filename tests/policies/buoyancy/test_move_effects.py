@@ -1,4 +1,4 @@
-"""The effect of a move, and the agreement of its scalar and vectorised forms."""
+"""The effect of a move, and its agreement with a model in plain numbers."""
 
 import math
 from typing import Any
@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.buoyancy.headroom import BatchMoveScores, move_effects
-from policies.buoyancy.move_effects import MoveScores, move_effect, put_on, taken_off
+from tests.policies.buoyancy.single_moves import MoveScores, modelled_effect, shipped_effects
 
 SHARES = st.floats(0, 2)
 
@@ -26,45 +26,37 @@ def make_move(**changes: Any) -> MoveScores:
     return MoveScores(**(defaults | changes))
 
 
-def test_taking_off_never_goes_below_0() -> None:
-    assert taken_off(0.2, 0.5) == 0.0
-
-
-def test_put_on_scales_with_capacity() -> None:
-    assert put_on(0.7, 0.25, ratio=0.5) == pytest.approx(0.825)
-
-
 def test_a_move_that_turns_the_pair_over_gains_nothing() -> None:
-    found = move_effect(make_move(source={"cpu": 0.5}, destination={"cpu": 0.45}), keep=0.1)
+    found = shipped_effects(make_move(source={"cpu": 0.5}, destination={"cpu": 0.45}), keep=0.1)
 
     assert found.fits
     assert not found.gains
 
 
 def test_a_move_that_only_swaps_the_roles_gains_nothing() -> None:
-    found = move_effect(make_move(source={"cpu": 0.75}, destination={"cpu": 0.5}), keep=0.1)
+    found = shipped_effects(make_move(source={"cpu": 0.75}, destination={"cpu": 0.5}), keep=0.1)
 
-    assert found.destination == pytest.approx({"cpu": 0.75})
+    assert found.headroom == pytest.approx([0.25])
     assert not found.gains
 
 
 def test_exactly_the_headroom_asked_for_is_enough() -> None:
-    assert move_effect(make_move(destination={"cpu": 0.65}), keep=0.1).fits
+    assert shipped_effects(make_move(destination={"cpu": 0.65}), keep=0.1).fits
 
 
 @pytest.mark.parametrize(("pressure", "fits"), [(0.8, True), (0.81, False)])
 def test_what_does_not_add_up_needs_a_tenth_more_beforehand(pressure: float, fits: bool) -> None:  # noqa: FBT001  # a table's column
     move = make_move(source={"cpu": 1.1, "llc": 0.4}, destination={"cpu": 0.5, "llc": pressure}, pod={"cpu": 0.25})
 
-    assert move_effect(move, keep=0.1).fits is fits
+    assert shipped_effects(move, keep=0.1).fits.tolist() == [fits]
 
 
 def test_an_additive_resource_without_the_pods_part_counts_as_not_additive() -> None:
     move = make_move(destination={"cpu": 0.85}, pod={})
 
-    found = move_effect(move, keep=0.1)
+    found = shipped_effects(move, keep=0.1)
 
-    assert found.destination == {"cpu": 0.85}
+    assert found.headroom == pytest.approx([0.15])
     assert not found.fits
     assert found.gains
 
@@ -73,8 +65,8 @@ def test_a_contested_resource_that_does_not_add_up_must_be_lower_over_there() ->
     lower = make_move(source={"psi": 1.2}, destination={"psi": 0.3}, contested="psi", pod={}, additive=())
     equal = make_move(source={"psi": 0.3}, destination={"psi": 0.3}, contested="psi", pod={}, additive=())
 
-    assert move_effect(lower, keep=0.1).gains
-    assert not move_effect(equal, keep=0.1).gains
+    assert shipped_effects(lower, keep=0.1).gains
+    assert not shipped_effects(equal, keep=0.1).gains
 
 
 def test_another_resource_that_the_move_would_fill_refuses_it() -> None:
@@ -85,32 +77,32 @@ def test_another_resource_that_the_move_would_fill_refuses_it() -> None:
         additive={"cpu", "memory"},
     )
 
-    found = move_effect(move, keep=0.1)
+    found = shipped_effects(move, keep=0.1)
 
-    assert found.headroom == pytest.approx(0.0)
+    assert found.headroom == pytest.approx([0.0])
     assert not found.fits
 
 
 @pytest.mark.parametrize("destination", [{}, {"llc": 0.1}, {"cpu": math.nan}], ids=["nothing", "other", "nan"])
 def test_a_destination_not_measured_on_the_contested_resource_never_serves(destination: dict[str, float]) -> None:
-    found = move_effect(make_move(destination=destination), keep=0.1)
+    found = shipped_effects(make_move(destination=destination), keep=0.1)
 
     assert not (found.fits and found.gains)
 
 
 def test_a_source_that_is_not_measured_gains_nothing() -> None:
-    assert not move_effect(make_move(source={}), keep=0.1).gains
+    assert not shipped_effects(make_move(source={}), keep=0.1).gains
 
 
 @given(SHARES, SHARES, st.floats(0, 1), st.floats(0.1, 4))
 def test_more_room_at_the_destination_never_makes_it_worse(
     source: float, destination: float, pod: float, ratio: float
 ) -> None:
-    tight = move_effect(
+    tight = shipped_effects(
         make_move(source={"cpu": source}, destination={"cpu": destination}, pod={"cpu": pod}, ratios={"cpu": ratio}),
         keep=0.1,
     )
-    roomy = move_effect(
+    roomy = shipped_effects(
         make_move(
             source={"cpu": source}, destination={"cpu": destination / 2}, pod={"cpu": pod}, ratios={"cpu": ratio}
         ),
@@ -162,7 +154,7 @@ def test_many_moves_at_once_are_as_each_by_itself(
             contested=contested,
             ratios=dict.fromkeys(pod, ratio),
         )
-        expected = move_effect(move, keep=keep)
+        expected = modelled_effect(move, keep=keep)
         assert math.isclose(found.headroom[at], expected.headroom, abs_tol=1e-9)
         assert bool(found.fits[at]) is expected.fits
         assert bool(found.gains[at]) is expected.gains

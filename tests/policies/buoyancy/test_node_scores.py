@@ -14,7 +14,6 @@ from policies.buoyancy.node_scores import (
     NodeSlacks,
     filter_buoyancy,
     median_of_counts,
-    neutral_score,
     node_score,
     node_scores,
     score_buoyancy,
@@ -89,11 +88,10 @@ def test_many_nodes_score_as_each_does_alone(buoyancies: list[float]) -> None:
 
 @given(st.lists(st.integers(0, 4), min_size=1, max_size=40))
 def test_neutral_is_the_lower_median(known: list[int]) -> None:
-    assert neutral_score(known) == statistics.median_low(known)
+    assert median_of_counts(np.bincount(known).tolist()) == statistics.median_low(known)
 
 
 def test_neutral_is_0_where_nobody_is_known() -> None:
-    assert neutral_score([]) == 0
     assert median_of_counts([]) == 0
 
 

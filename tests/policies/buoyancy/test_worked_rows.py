@@ -7,8 +7,7 @@ import pytest
 
 from policies.buoyancy.assumed_load import LoadChange, SampleWindow, assumed_node_load
 from policies.buoyancy.contention import Trigger, detect_contention
-from policies.buoyancy.move_effects import MoveScores, move_effect
-from policies.buoyancy.node_scores import NodeSlacks, neutral_score, score_nodes
+from policies.buoyancy.node_scores import NodeSlacks, median_of_counts, score_nodes
 from policies.buoyancy.saturation import Anchors, compute_saturation, gated, normalise
 from policies.objectives.slack import IndicatorSamples, SoftLimit, average_slack, evaluate_soft_limit, slacks_of
 from policies.values.signals import Confidence
@@ -25,6 +24,7 @@ from tests.policies.buoyancy.rows import (
     close,
     named,
 )
+from tests.policies.buoyancy.single_moves import MoveScores, modelled_effect, shipped_effects
 
 THRESHOLDS = (0.0, -0.1, -0.2)
 AT_ONCE = Trigger(below=0.0, clear_above=0.05, needed=1)
@@ -109,7 +109,7 @@ def test_node_descheduling(row: NodeRow) -> None:
 
 
 def test_neutral_score_of_n10_is_0_where_nobody_is_known() -> None:
-    assert neutral_score([]) == 0
+    assert median_of_counts([]) == 0
 
 
 def test_n11_normalises_a_miss_ratio() -> None:
@@ -140,12 +140,13 @@ def test_moves(row: MoveRow) -> None:
         ratios={"cpu": row.ratio},
     )
 
-    found = move_effect(move, keep=0.1)
+    modelled = modelled_effect(move, keep=0.1)
+    found = shipped_effects(move, keep=0.1)
 
-    assert found.source["cpu"] == close(row.source_after)
-    assert found.destination["cpu"] == close(row.destination_after)
-    assert found.headroom == close(1 - row.destination_after)
-    assert found.fits is row.fits
+    assert modelled.source["cpu"] == close(row.source_after)
+    assert modelled.destination["cpu"] == close(row.destination_after)
+    assert found.headroom.tolist() == close([1 - row.destination_after])
+    assert found.fits.tolist() == [row.fits]
     assert found.gains
 
 

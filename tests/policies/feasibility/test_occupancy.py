@@ -4,11 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from policies.feasibility.occupancy import (
+from policies.feasibility.attachments import (
     UNLIMITED,
-    NodeRows,
-    Occupancy,
-    PodIndex,
     attached_volumes,
     attachments,
     attachments_unused_by,
@@ -17,6 +14,7 @@ from policies.feasibility.occupancy import (
     replica_attachments,
     why_attach_limits_unknown,
 )
+from policies.feasibility.occupancy import NodeRows, Occupancy, PodIndex
 from policies.values import cluster
 from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, PodTerm
@@ -130,7 +128,7 @@ def test_a_driver_that_gives_no_number_has_no_limit() -> None:
     cluster = make_cluster(nodes, csi_nodes=csi_nodes)
 
     assert [node_attach_limit(node, FAST, cluster) for node in nodes] == [0, None, None]
-    assert node_attach_limits(NodeRows(cluster.nodes), FAST, cluster).tolist() == [0, UNLIMITED, UNLIMITED]
+    assert node_attach_limits(NodeRows(cluster.nodes).nodes, FAST, cluster).tolist() == [0, UNLIMITED, UNLIMITED]
 
 
 def test_of_two_limits_the_smaller_one_holds() -> None:

@@ -7,7 +7,8 @@ from typing import Any
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.feasibility.occupancy import Occupancy, attachments
+from policies.feasibility.attachments import attachments
+from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.values import cluster
 from policies.values.pods import Pod

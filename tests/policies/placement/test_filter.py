@@ -9,17 +9,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.eviction.reservations import Reservation, ReservedNodes
-from policies.placement.filter import (
-    PLAN_REASONS,
-    TEXTS,
-    FilterDecision,
-    PlacementView,
-    Reason,
-    decide_filter,
-    hold_left,
-    may_empty,
-    most_refusals,
-)
+from policies.placement.filter import FilterDecision, PlacementView, decide_filter, hold_left, may_empty, most_refusals
+from policies.placement.filter_reasons import PLAN_REASONS, TEXTS, Reason
 from policies.plans.active_plan import PlanInForce
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import Constraints, Owner, Pod, PodTerm

@@ -7,7 +7,8 @@ import pytest
 from policies.eviction.checks.surge import why_adopted, why_no_surge
 from policies.eviction.choosing import choose
 from policies.eviction.verdict.judging import recheck
-from policies.placement.filter import Reason, decide_filter, special_nodes
+from policies.placement.filter import decide_filter, special_nodes
+from policies.placement.filter_reasons import Reason
 from policies.scope import confining_nodes
 from policies.values.evictions import Proposal, RecordState
 from policies.values.pods import Constraints, PodTerm, SpreadConstraint

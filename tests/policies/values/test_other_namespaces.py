@@ -2,7 +2,7 @@
 
 import pytest
 
-from policies.placement.filter import TEXTS
+from policies.placement.filter_reasons import TEXTS
 from policies.values.other_namespaces import WITHHELD, confined_to
 
 KNOWN = {"shop", "lab", "2024", "shop-eu", "my-shop"}

@@ -153,7 +153,9 @@ def test_the_descheduler_finds_the_same_lasting_trouble(policy, screening, exact
             for one in (screening.history(NOW + at, span=policy.history_span), exact[at])
         )
         assert (ours.saturated_now, ours.recovering) == (theirs.saturated_now, theirs.recovering), at
-        np.testing.assert_allclose(ours.saturation.scores[ours.trouble], theirs.saturation.scores[ours.trouble])
+        np.testing.assert_allclose(
+            ours.saturation.scores[ours.is_recovering], theirs.saturation.scores[ours.is_recovering]
+        )
 
     assert {"cpu-jumps", "memory-jumps-60"} <= ours.recovering
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 
-from policies.feasibility.occupancy import attached_volumes, attachments, node_attach_limit
+from policies.feasibility.attachments import attached_volumes, attachments, node_attach_limit
 from policies.scope import unmeasurable_kind
 from policies.values.cluster import Cluster, Taint
 from policies.values.pods import Pod

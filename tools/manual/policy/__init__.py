@@ -1,4 +1,4 @@
-"""Renders docs/reference/policy.md: the introductions in this folder, and the tables of `policies.model.reference`."""
+"""Renders docs/reference/policy.md: the introductions in this folder, and the tables of `tables.py`."""
 
 import textwrap
 from pathlib import Path
@@ -8,7 +8,7 @@ from typing import Final
 import yaml
 
 from manual.heading import heading
-from policies.model import reference
+from manual.policy import tables
 from policies.model.queries import PLACEHOLDERS
 from policies.values.markdown import page
 
@@ -18,11 +18,11 @@ _FOLDER: Final = Path(__file__).parent
 def render() -> str:
     """Return the page."""
     introduction = Template(_read("introduction.md")).substitute(
-        common=", ".join(f"[`{path}`](#{_anchor(path)})" for path in reference.COMMON_FIELDS),
+        common=", ".join(f"[`{path}`](#{_anchor(path)})" for path in tables.COMMON_FIELDS),
         placeholders="\n".join(f"* `${name}` is {meaning}" for name, meaning in PLACEHOLDERS.items()),
     )
     title = heading("Policy and rules", "policies/model and tools/manual/policy")
-    return page([title, introduction, reference.render(), _read("rules.md"), reference.render_rules(_rule_examples())])
+    return page([title, introduction, tables.render(), _read("rules.md"), tables.render_rules(_rule_examples())])
 
 
 def _read(name: str) -> str:

@@ -16,7 +16,7 @@ from manual.descriptions import (
     members,
 )
 from policies.eviction.checks.two_copies import Copies
-from policies.placement.filter import TEXTS, Reason
+from policies.placement.filter_reasons import TEXTS, Reason
 from policies.values.consolidation import StayReason
 from policies.values.drains import PassCause
 from policies.values.handover import OpenCause

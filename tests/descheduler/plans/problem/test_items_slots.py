@@ -11,7 +11,7 @@ from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options
-from policies.feasibility.occupancy import attachments
+from policies.feasibility.attachments import attachments
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.volumes import Attachment, Claim, CsiNode, StorageClass, Volume, VolumeAttachment

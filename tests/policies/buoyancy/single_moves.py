@@ -1,24 +1,13 @@
-"""The effect of moving a pod on the scores of its source and destination.
-
-The effect can be computed only for additive resources for which the pod's score (`R_i`) is known. For any other
-resource, the destination's headroom before the move must be 0.1 more than the filter requires.
-
-The verdict's `move_effects` is `move_effect` vectorised over destinations, because every candidate is tried against
-every node. A property test checks that they agree.
-
-A move is judged by the busier of its two nodes. If only the source counted, two nodes could pass a pod back and forth
-for ever. The prediction leaves out pressure: both the part that ends on the source, and the rise on the destination.
-Where pressure is high well below 90% use, as on nodes of one CPU, a move can overload its destination.
-"""
+"""The effect of one move in plain numbers, as a model for `move_effects`, which works on arrays."""
 
 import math
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
-from typing import Final
 
+import numpy as np
+
+from policies.buoyancy.headroom import UNCOUNTABLE_MARGIN, BatchMoveEffects, BatchMoveScores, move_effects
 from policies.buoyancy.saturation import below
-
-UNCOUNTABLE_MARGIN: Final = 0.1
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,7 +55,7 @@ def put_on(score: float, pod: float, *, ratio: float = 1.0) -> float:
     return score + pod * ratio
 
 
-def move_effect(move: MoveScores, *, keep: float) -> MoveEffect:
+def modelled_effect(move: MoveScores, *, keep: float) -> MoveEffect:
     """Predict the effect of a move. The destination must be left with a headroom of at least `keep`.
 
     If the destination has no score for the contested resource, or no scores at all, `fits` and `gains` are False.
@@ -109,3 +98,16 @@ def _gains(move: MoveScores, *, source: Mapping[str, float], destination: Mappin
     before = max(max(move.source[name], move.destination[name]) for name in counted)
     after = max(max(source[name], destination[name]) for name in counted)
     return below(after, before)
+
+
+def shipped_effects(move: MoveScores, *, keep: float) -> BatchMoveEffects:
+    """Return what `move_effects` predicts for a single destination."""
+    pod = {name: score for name, score in move.pod.items() if move.countable(name)}
+    moves = BatchMoveScores(
+        source=move.source,
+        pod=pod,
+        contested=move.contested,
+        destinations={name: np.array([move.destination.get(name, np.nan)]) for name in {"cpu", *move.destination}},
+        ratios={name: np.array([move.ratios.get(name, 1.0)]) for name in pod},
+    )
+    return move_effects(moves, keep=keep)

@@ -1,23 +1,22 @@
-"""The policy's JSON schema, and the tables of its settings and rules in Markdown.
+"""The tables of the policy's settings and rules, in Markdown.
 
 The tables give the value that a new user has, which is that of the preset `recommended-v2`.
 """
 
-import json
 from collections.abc import Iterable, Iterator, Mapping
 from functools import reduce
 from typing import Any, Final
 
 import yaml
 
-from policies.model.fields import duration_text
+from manual.policy.settings_list import NAME, Schema, Setting, Values, list_settings, nested_section, type_text
 from policies.model.loading import load_preset, policy_to_dict
 from policies.model.merging import PRESET
 from policies.model.policy import Policy
-from policies.model.presets import DEFAULT_PRESET, preset_names
+from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
-from policies.model.settings_list import NAME, Schema, Setting, Values, list_settings, nested_section, type_text
+from policies.model.schema import default_text, json_schema
 from policies.values.markdown import page, table
 
 # What the guides and the remedies of `assess` and `doctor` ask for most, in the order of need.
@@ -54,43 +53,6 @@ _SUBSECTIONS: Final = {
 _HEADINGS: Final = ("setting", "value", "meaning")
 
 
-def json_schema() -> dict[str, Any]:
-    """Return the JSON schema of a policy file, with defaults in their YAML form (`5m`, `50%`)."""
-    schema = Policy.model_json_schema(by_alias=True)
-    for part in (schema, *schema["$defs"].values()):
-        part.pop("title")
-        part["properties"] = {key: _tidy(field) for key, field in part["properties"].items()}
-    schema["properties"][PRESET] = {
-        "enum": list(preset_names()),
-        "type": "string",
-        "description": "The built-in policy that yours is based on.",
-    }
-    return {"$schema": "https://json-schema.org/draft/2020-12/schema", "title": "Bayplan policy"} | schema
-
-
-def _tidy(field: dict[str, Any]) -> dict[str, Any]:
-    tidy = {key: value for key, value in field.items() if key != "title"}
-    default = field.get("default")
-    if default is None:
-        tidy.pop("default", None)
-    elif field.get("format") == "duration":
-        tidy["default"] = duration_text(default)
-    elif field.get("format") == "share":
-        tidy["default"] = f"{default:.0%}"
-    return tidy
-
-
-def default_text(value: object) -> str:
-    """Format a default value in YAML's flow style."""
-    if isinstance(value, list):
-        return "[" + ", ".join(default_text(item) for item in value) + "]"
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{key}: {default_text(item)}" for key, item in value.items()) + "}"
-    if isinstance(value, float):
-        return f"{value:g}"
-    return value if isinstance(value, str) else json.dumps(value)
-
-
 def render() -> str:
     """Return a heading and a table for each section of the policy but `rules`."""
     schema = json_schema()
@@ -110,7 +72,7 @@ def render() -> str:
     return page(blocks)
 
 
-def render_rules(examples: Mapping[str, str] | None = None) -> str:
+def render_rules(examples: Mapping[str, str]) -> str:
     """Return the settings that all rules share, and a heading for each rule, with its example from `examples`."""
     definitions = json_schema()["$defs"]
     listed = _preset_values()["rules"]
@@ -130,7 +92,7 @@ def render_rules(examples: Mapping[str, str] | None = None) -> str:
         state = f"**{'On' if name in running else 'Off'} in `{DEFAULT_PRESET}`.**"
         needs = " It needs metrics, and the extender or the webhook." if rule.needs_steering else ""
         blocks += [f"### Rule {name}", f"{state} {' '.join(section['description'].split())}{needs}"]
-        blocks.append((examples or {}).get(name, ""))
+        blocks.append(examples.get(name, ""))
         blocks += _table(list_settings(f"rules.{name}", section | {"properties": own}, values, definitions))
     return page(blocks)
 

@@ -8,7 +8,7 @@ import yaml
 from policies.model.fields import Section
 from policies.model.loading import field_at, fields_by_yaml_key, section_at
 from policies.model.policy import Policy
-from policies.model.reference import default_text, json_schema
+from policies.model.schema import default_text, json_schema
 
 
 def sections(kind: type[Section]) -> Iterator[type[Section]]:
