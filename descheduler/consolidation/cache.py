@@ -128,11 +128,11 @@ class Answers:
         queue = request_solver.queue
         stop = StopOnRequest(request_solver.queue)
         solver = _RememberingSolver(request_solver.solver.solver(), request_solver.deps, self._searched)
-        queue.solving(CONSOLIDATION)
+        queue.computing = CONSOLIDATION
         try:
             answer = find_checking_surges_last(question, partial(find_consolidation, stop=stop, solver=solver))
         finally:
-            queue.solving("")
+            queue.computing = ""
         if stop.is_set():
             raise CancelledError
         self._searched = solver.searched
@@ -184,7 +184,9 @@ def _state_of(question: SolveInput) -> str:
     known = fully_measured(question.measured)
     conditions = SolveConditions(
         policy_hash=question.policy_hash,
-        hot=[name for name in cluster.nodes if not (name in known and _has_headroom(standings[name], context.policy))],
+        closed=[
+            name for name in cluster.nodes if not (name in known and _has_headroom(standings[name], context.policy))
+        ],
         allowed=limit_steps(context.tolerances),
         young=newly_ready(cluster, context.policy.plan.eviction.min_pod_age),
         fixed=[f"{annotated.name} {sorted(annotated.annotations)}" for annotated in _annotated(question)],

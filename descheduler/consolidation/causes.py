@@ -14,7 +14,8 @@ import numpy as np
 from descheduler.consolidation.problem import PosedConsolidation, intent_of
 from descheduler.consolidation.survey import Survey, pinned
 from descheduler.plans.problem.constraints import schedulable_nodes
-from descheduler.solver.consolidation.cluster import Reals, covers
+from descheduler.solver.arrays import Reals
+from descheduler.solver.consolidation.cluster import covers
 from descheduler.solver.consolidation.problem import Consolidation
 from descheduler.solver.consolidation.ties import PodConstraints
 from policies.consolidation.pins import pin_by

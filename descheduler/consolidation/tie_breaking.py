@@ -11,9 +11,9 @@ from typing import Final, NamedTuple
 import numpy as np
 
 from descheduler.consolidation.problem import PosedConsolidation
-from descheduler.solver.arrays import NOWHERE, Bools
+from descheduler.solver.arrays import NOWHERE, Bools, Reals
 from descheduler.solver.checker.consolidation import check_consolidation
-from descheduler.solver.consolidation.cluster import Cluster, Reals, covers
+from descheduler.solver.consolidation.cluster import Cluster, covers
 from descheduler.solver.consolidation.packing import Packing
 from descheduler.solver.consolidation.problem import Consolidation, Move, Obstacle, ObstacleKind
 from policies.feasibility.occupancy import Counts, Occupancy

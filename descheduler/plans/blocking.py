@@ -8,18 +8,17 @@ In a busy cluster, new pods can take the room that a plan counts on before the p
    empty plan is deleted.
 """
 
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final
 
 from descheduler.plans import end_reasons
-from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution import installation
 from descheduler.plans.execution.guard import AbortWatcher, BlockingSolveStop, PlanGuard
 from descheduler.plans.outcome import ExecutionResult, StopReason, aborted
+from descheduler.plans.plan_run import PlanRun
 from descheduler.plans.problem.by_purpose import ComputedPlan
 from descheduler.plans.recovery import UnwrittenResult
-from descheduler.plans.solve.request_solver import BUSY, STANDBY, PlanningResult, RequestSolver
+from descheduler.plans.solve.request_solver import PlanningResult
 from descheduler.plans.store import closed
 from policies.values.plans import Plan, PlanPhase
 from sources.kube import api
@@ -31,52 +30,29 @@ _LANDS_WITHIN: Final = 0.25
 _IN_FORCE_WITHIN: Final = 0.5
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class BlockingRun:
-    """One attempt under `plan.blocking`. `PlanRun` supplies the steps that are the same for every plan."""
+class BlockingRun(PlanRun):
+    """One attempt under `plan.blocking`."""
 
-    request_solver: RequestSolver
-    new_guard: Callable[[Plan], PlanGuard]
-    execute: Callable[[Plan, ComputedPlan], PlanningResult]
-    handle_failed_create: Callable[[Plan, api.ApiError], PlanningResult]
-
-    @property
-    def _deps(self) -> PlanDependencies:
-        return self.request_solver.deps
-
-    def run(self, template: Plan) -> PlanningResult:
+    def blocking(self) -> PlanningResult:
         """Pause scheduling, solve, and execute the plan. No pod is held back if there is nothing to solve."""
-        deps = self._deps
+        template = self._new_template(revision=0, phase=PlanPhase.COMPUTING)
         nothing_to_solve = self.request_solver.idle(template)
         if nothing_to_solve is not None:
             return nothing_to_solve
-        installation.await_replica_liveness(deps)
-        if not installation.enter_gate(deps, template.name):
-            return PlanningResult(outcome=BUSY, detail="a cycle is evicting")
-        try:
-            return self._run_with_empty_plan(template)
-        finally:
-            deps.gate.leave()
+        return self._store_and_run(template, self._run_with_empty_plan)
 
-    def _run_with_empty_plan(self, template: Plan) -> PlanningResult:
-        """Store the empty plan and go on with it. Whatever happens then, the held pods are released at the end."""
-        deps = self._deps
-        if not deps.leads():
-            return PlanningResult(outcome=STANDBY)
-        try:
-            empty_plan = deps.store.create(template)
-        except api.ApiError as error:
-            return self.handle_failed_create(template, error)
+    def _run_with_empty_plan(self, empty_plan: Plan) -> PlanningResult:
+        """Go on with the stored, empty plan. Whatever happens then, the held pods are released at the end."""
         # An exception below would leave the stored plan open. The scan finds such a plan and closes it.
-        self.request_solver.memory.recovery.schedule_scan()
+        self.memory.recovery.schedule_scan()
         try:
             result = self._pause_solve_and_execute(empty_plan)
             return replace(result, held_pods=True)
         finally:
-            deps.slot.free()
+            self.deps.slot.free()
 
     def _pause_solve_and_execute(self, empty_plan: Plan) -> PlanningResult:
-        guard = self.new_guard(empty_plan)
+        guard = self._new_guard(empty_plan)
         stop_reason = installation.install(guard)
         if stop_reason is not None:
             return self._abort_empty_plan(empty_plan, stop_reason)
@@ -96,7 +72,7 @@ class BlockingRun:
         return self._fill_and_execute(empty_plan, plan, computed)
 
     def _solve_during_pause(self, empty_plan: Plan, guard: PlanGuard) -> ComputedPlan | PlanningResult:
-        self._deps.pause(_LANDS_WITHIN)
+        self.deps.pause(_LANDS_WITHIN)
         seconds = empty_plan.block_for - _LANDS_WITHIN - _IN_FORCE_WITHIN
         stop = BlockingSolveStop(self.request_solver.queue, AbortWatcher(guard))
         return self.request_solver.first_plan(empty_plan, within=seconds, stop=stop)
@@ -104,15 +80,15 @@ class BlockingRun:
     def _fill_and_execute(self, empty_plan: Plan, plan: Plan, computed: ComputedPlan) -> PlanningResult:
         """Write the solution into the stored plan, as its first revision, and execute it."""
         try:
-            filled = self._deps.store.fill(replace(plan, revision=1, phase=PlanPhase.INSTALLING))
+            filled = self.deps.store.fill(replace(plan, revision=1, phase=PlanPhase.INSTALLING))
         except api.ApiError as error:
             stop_reason = StopReason(word=end_reasons.PLAN, reason=f"the plan could not be written: {error}")
             return self._abort_empty_plan(empty_plan, stop_reason)
-        return self.execute(filled, computed)
+        return self._execute(filled, computed)
 
     def _abort_empty_plan(self, empty_plan: Plan, stop_reason: StopReason) -> PlanningResult:
         """Close the empty plan as aborted, and report it like any other plan that has ended."""
-        deps = self._deps
+        deps = self.deps
         ended = closed(empty_plan, PlanPhase.ABORTED, stop_reason.reason, at=deps.reader.now())
         stored = deps.store.close(ended)
         execution = ExecutionResult(
@@ -121,13 +97,13 @@ class BlockingRun:
             written=stored is not None,
             ours=stored is ended or deps.leads(),
         )
-        self.request_solver.memory.finished(execution, self.request_solver.loaded)
+        self.memory.finished(execution, self.loaded)
         return PlanningResult(outcome=str(execution.plan.phase), detail=stop_reason.reason, plan=execution.plan)
 
     def _delete_empty_plan(self, empty_plan: Plan) -> None:
         """Delete the empty plan after a solve that found no improvement. It only kept pods waiting."""
-        deps = self._deps
+        deps = self.deps
         if deps.store.delete(empty_plan):
             return
         ended = closed(empty_plan, PlanPhase.ABORTED, "nothing better was found", at=deps.reader.now())
-        self.request_solver.memory.recovery.queue_status_write(UnwrittenResult(plan=ended, word="", counted=True))
+        self.memory.recovery.queue_status_write(UnwrittenResult(plan=ended, word="", counted=True))

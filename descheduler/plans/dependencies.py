@@ -27,7 +27,7 @@ from policies.plans.trimming import victim_is_running
 from policies.values.cluster import Cluster
 from policies.values.controls import Controls
 from policies.values.evictions import Refusal, Victim
-from policies.values.plans import Plan, PlanAction
+from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 from policies.values.tolerances import NO_TOLERANCES
@@ -87,10 +87,6 @@ class PlanMetrics:
             buckets=_PLAN_BUCKETS,
             registry=registry,
         )
-
-    def evicted(self, action: PlanAction) -> None:
-        """Count a pod that was evicted for a plan."""
-        self.disruptions.labels(action).inc()
 
     def ended(self, plan: Plan, *, outcome: str, word: str) -> None:
         """Count a finished plan."""
@@ -167,7 +163,6 @@ class PlanDependencies:
     autoscalers: AutoscalerWatch = field(init=False)
 
     def __post_init__(self) -> None:
-        """Start without a reading of the autoscalers."""
         object.__setattr__(self, "autoscalers", AutoscalerWatch(self.api, self.clock))
 
     @property

@@ -72,15 +72,15 @@ class DryRunner:
     clock: Clock
     seed: int = 1
 
-    def attempt(self, stop: Stop, *, price: Price | None = None) -> ComputedPlan:
-        """Compute a plan at the given price, or by default at the policy's.
+    def attempt(self, stop: Stop) -> ComputedPlan:
+        """Compute a plan at the policy's price.
 
         If the namespaces in `enforce` allow none, it may be one for all namespaces; `why_observed` then says so.
         """
-        first = self._attempt(stop, price, everywhere=not self.policy.moves_pods)
+        first = self._attempt(stop, self.policy, everywhere=not self.policy.moves_pods)
         if first.plan is not None or not self.policy.moves_pods:
             return first
-        wider = self._attempt(stop, price, everywhere=True)
+        wider = self._attempt(stop, self.policy, everywhere=True)
         return first if wider.plan is None else wider
 
     def why_observed(self, computed: ComputedPlan) -> str | None:
@@ -90,8 +90,7 @@ class DryRunner:
         names = unlisted_in(computed.plan, self.policy)
         return describe_unlisted(names) if names else "that needs enrolment to be in force; see `bayplan doctor`"
 
-    def _attempt(self, stop: Stop, price: Price | None, *, everywhere: bool) -> ComputedPlan:
-        policy = self.policy if price is None else _at_price(self.policy, price)
+    def _attempt(self, stop: Stop, policy: Policy, *, everywhere: bool) -> ComputedPlan:
         question = replace(self._question(policy, everywhere=everywhere), purpose=first_turn(PENDING_PODS, policy))
         first = self._solver.compute(question, replace(_TEMPLATE, hold=policy.plan.hold), stop)
         if first.plan is not None or not leaves_unreserved_pods(question.purpose, first):
@@ -157,7 +156,8 @@ class DryRunner:
             if stop.is_set():
                 return
             known = price == self.policy.plan.price
-            yield price_point(first if known else self._attempt(stop, price, everywhere=_is_everywhere(first)), price)
+            policy = _at_price(self.policy, price)
+            yield price_point(first if known else self._attempt(stop, policy, everywhere=_is_everywhere(first)), price)
 
 
 def _is_everywhere(computed: ComputedPlan) -> bool:

@@ -14,34 +14,30 @@ that names the plan in force. The extender's replicas learn from it which plan t
 
 import logging
 import math
-from dataclasses import dataclass, replace
+from collections.abc import Callable
+from dataclasses import replace
 from datetime import UTC, datetime
 from functools import partial
 from typing import Final
 
 from descheduler.plans import end_reasons, outcome
-from descheduler.plans.blocking import BlockingRun
-from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution import installation
 from descheduler.plans.execution.executor import PlanExecutor, Repair
 from descheduler.plans.execution.guard import PlanEvictions, PlanGuard
 from descheduler.plans.problem.by_purpose import SAME_STATE, ComputedPlan
 from descheduler.plans.recovery import UnwrittenResult
-from descheduler.plans.requests import PlanRequest
 from descheduler.plans.solve.request_solver import (
     BUSY,
     OBSERVED,
     STANDBY,
     UNREADABLE,
     UNWANTED,
-    PlannerState,
     PlanningResult,
     RequestSolver,
     good_until,
 )
 from descheduler.plans.store import closed
 from descheduler.plans.urgent_search import RivalSearch
-from policies.model.loading import LoadedPolicy
 from policies.plans.observed import unlisted_in, why_only_observed
 from policies.values.evictions import SETTLES_AFTER
 from policies.values.plans import Plan, PlanPhase
@@ -50,31 +46,15 @@ from sources.kube import api
 _LOG: Final = logging.getLogger("descheduler.planning.attempt")
 
 
-@dataclass(slots=True)
 class PlanRun:
     """One attempt to compute a plan and to observe or execute it."""
 
-    request_solver: RequestSolver
-
-    @property
-    def deps(self) -> PlanDependencies:
-        """The planner's dependencies."""
-        return self.request_solver.deps
-
-    @property
-    def memory(self) -> PlannerState:
-        """The state kept for the next attempt."""
-        return self.request_solver.memory
-
-    @property
-    def request(self) -> PlanRequest:
-        """The request being served."""
-        return self.request_solver.request
-
-    @property
-    def loaded(self) -> LoadedPolicy:
-        """The policy that this attempt runs under."""
-        return self.request_solver.loaded
+    def __init__(self, request_solver: RequestSolver) -> None:
+        self.request_solver = request_solver
+        self.deps = request_solver.deps
+        self.memory = request_solver.memory
+        self.request = request_solver.request
+        self.loaded = request_solver.loaded
 
     def plain(self) -> PlanningResult:
         """Compute and run a plan without pausing scheduling.
@@ -90,20 +70,8 @@ class PlanRun:
             return plan
         if plan.observing:
             return self._observe(plan, computed)
-        return self._store_and_execute(plan, computed)
-
-    def blocking(self) -> PlanningResult:
-        """Compute and run a plan, holding back all pods in scope for up to `block_for` seconds during the solve.
-
-        No pod is held back if there is nothing to solve.
-        """
-        blocking_run = BlockingRun(
-            request_solver=self.request_solver,
-            new_guard=self._new_guard,
-            execute=self._execute,
-            handle_failed_create=self._handle_failed_create,
-        )
-        return blocking_run.run(self._new_template(revision=0, phase=PlanPhase.COMPUTING))
+        result = self._store_and_run(plan, partial(self._execute, computed=computed))
+        return replace(result, computed=computed)
 
     def _new_template(self, *, revision: int, phase: PlanPhase) -> Plan:
         """Return a plan that has its name and settings, but no moves yet."""
@@ -128,22 +96,22 @@ class PlanRun:
 
     # ------------------------------------------------------------------ execute
 
-    def _store_and_execute(self, plan: Plan, computed: ComputedPlan) -> PlanningResult:
-        """Enter the gate, create the PlacementPlan and execute it."""
+    def _store_and_run(self, plan: Plan, run: Callable[[Plan], PlanningResult]) -> PlanningResult:
+        """Enter the gate, create the PlacementPlan, and call `run` with the stored plan."""
         deps = self.deps
         # Every live extender replica will have to acknowledge the plan, so find out first which ones are alive.
         installation.await_replica_liveness(deps)
         if not installation.enter_gate(deps, plan.name):
-            return PlanningResult(outcome=BUSY, detail="a cycle is evicting", computed=computed)
+            return PlanningResult(outcome=BUSY, detail="a cycle is evicting")
         try:
             # Solving and waiting took time, and another process may have become the leader meanwhile.
             if not deps.leads():
-                return PlanningResult(outcome=STANDBY, computed=computed)
+                return PlanningResult(outcome=STANDBY)
             try:
                 stored = deps.store.create(plan)
             except api.ApiError as error:
-                return replace(self._handle_failed_create(plan, error), computed=computed)
-            return self._execute(stored, computed)
+                return self._handle_failed_create(plan, error)
+            return run(stored)
         finally:
             deps.gate.leave()
 

@@ -3,15 +3,14 @@
 An attempt has these steps:
 
 1. Check that it may run: the request is not outdated, this process leads, and the descheduler is not halted.
-2. Read the ledger of evictions, and hand the request to `PlanRun` in `plan_run.py`. That computes the plan, and
+2. Read the eviction records, and hand the request to `PlanRun` in `plan_run.py`. That computes the plan, and
    executes or observes it. Consolidation has a controller of its own, which gets the request instead.
 3. If no plan was found, work out why the pods stay pending.
 4. Record the result in the metrics, the log and the report.
 
 These steps are one pass of solving, called a "turn". A request for Pending pods may get a second turn, for its
-"unheld" pods. Those are the Pending pods that are scheduled without the extender, so it cannot reserve the room that a
-plan frees for them. An example is a pod whose `schedulerName` names a scheduler that does not call the extender. The
-word is not the opposite of the setting `plan.hold`, which says which other pods must wait while a plan runs.
+"unreserved" pods. Those are the Pending pods that are scheduled without the extender, so it cannot reserve the room
+that a plan frees for them. An example is a pod whose `schedulerName` names a scheduler that does not call the extender.
 """
 
 import logging
@@ -22,6 +21,7 @@ from functools import partial
 from typing import Final
 
 from descheduler import evictor
+from descheduler.plans.blocking import BlockingRun
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.measurements import LastCycle
 from descheduler.plans.no_plan import NoPlanReporter
@@ -57,7 +57,6 @@ from policies.plans.observed import without_observed_plans
 from policies.plans.purposes.registry import UNRESERVED_PODS
 from policies.values.formatting import format_duration
 from policies.values.plans import KEEP_ROOM, RULE
-from policies.values.pods import Pod
 from policies.values.status import State
 
 _LOG: Final = logging.getLogger("descheduler.planning.planner")
@@ -83,12 +82,11 @@ class Planner:
     last_cycle: LastCycle | None = field(default=None, init=False)
     memory: PlannerState = field(init=False)
     _explains_from: float = field(default=-math.inf, init=False)
-    _no_plan: NoPlanReporter = field(init=False)
+    no_plan: NoPlanReporter = field(init=False)
 
     def __post_init__(self) -> None:
-        """Start with empty state."""
         self.memory = PlannerState(self.deps)
-        self._no_plan = NoPlanReporter(self.memory)
+        self.no_plan = NoPlanReporter(self.memory)
 
     def attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         """Compute a plan, observe or execute it according to the policy, and return the result."""
@@ -106,10 +104,6 @@ class Planner:
         if record_store.open_calls:
             self._read_records()
         return not record_store.open_calls
-
-    def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
-        """Clear the reported reason for having no plan once the affected pods are bound or gone."""
-        self._no_plan.expire(pods)
 
     def _take_turns(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         """Solve for the request. If that gives no plan, solve again for the unreserved pods that it left out."""
@@ -232,7 +226,7 @@ class Planner:
             _LOG.warning("%s", why)
             deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
         self.memory.why_none = why
-        self._no_plan.unplanned = request.waiting
+        self.no_plan.unplanned = request.waiting
         return PlanningResult(outcome=REFUSED, detail=why)
 
     def _serve(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
@@ -245,13 +239,12 @@ class Planner:
         controller = self.controllers.get(request.trigger)
         if controller is not None:
             return controller(request_solver)
-        plan_run = PlanRun(request_solver)
         if loaded.policy.plan.blocking and request.is_enforced(loaded.policy) and request.purpose.may_hold:
-            return plan_run.blocking()
-        return plan_run.plain()
+            return BlockingRun(request_solver).blocking()
+        return PlanRun(request_solver).plain()
 
     def _read_records(self) -> RecordList | RecordsUnreadable:
-        """Read the ledger, and settle the eviction calls that got no answer by looking whether their pods still run."""
+        """Read the records, and settle the eviction calls that got no answer by looking whether their pods run."""
         try:
             record_store = self.deps.record_store
             pod_still_runs = partial(evictor.recorded_pod_runs, self.deps.api)
@@ -321,18 +314,18 @@ class Planner:
             self.deps.metrics.skipped.labels(result.outcome).inc()
         _log_result(result)
         if not (request.purpose.background or request.observed or request.relief):
-            self._no_plan.report(result, request)
+            self.no_plan.report(result, request)
 
     def _follow_up_on_unlisted_namespaces(
         self, result: PlanningResult, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue
     ) -> None:
         """Ask what could be done outside the list `enforce`, or report the answer to such a request."""
         if request.trigger == KEEP_ROOM and not request.observed:
-            self._no_plan.unlisted.ask_about_room(result, loaded, queue, self.deps.clock.monotonic())
+            self.no_plan.unlisted.ask_about_room(result, loaded, queue, self.deps.clock.monotonic())
         elif request.observed and _is_for_pending_pods(request):
             solve_was_cancelled = queue.is_set()
             if not solve_was_cancelled:
-                self._no_plan.report_unlisted(result, request, loaded)
+                self.no_plan.report_unlisted(result, request, loaded)
 
 
 def _is_for_pending_pods(request: PlanRequest) -> bool:

@@ -16,9 +16,8 @@ from descheduler.plans.problem.by_purpose import NOTHING_PENDING, ComputedPlan
 from descheduler.plans.problem.partition import NOT_PLACED
 from descheduler.plans.solve.request_solver import PendingExplanation
 from descheduler.plans.solve.why_not import as_fields, waiting
-from descheduler.solver.solution import Proof, Solution
+from descheduler.solver.solution import PROVEN, Proof, Solution
 from policies.plans.purposes.registry import purpose_of
-from policies.values.evictions import Refusal
 from policies.values.formatting import format_count
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from sources.kube.custom_resources import encode_plan_status
@@ -30,7 +29,6 @@ PROOFS: Final[Mapping[Proof, str]] = {
     Proof.NOTHING_FOUND: "nothing better found within the time limit",
 }
 
-_PROVEN: Final = frozenset({Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER})
 
 _TERMINAL_WIDTH: Final = 80  # the default terminal width
 _STYLES: Final = {PlanPhase.COMPLETED: "green", PlanPhase.ABORTED: "red", PlanPhase.TIMED_OUT: "red"}
@@ -79,7 +77,7 @@ def _meaning(name: str, priorities: Sequence[int]) -> str:
 def _bound(name: str, solution: Solution) -> float | None:
     """Return the lower bound of one objective component, with the more important ones fixed; None if it is unknown."""
     tier = _tier(name)
-    if solution.proof in _PROVEN:
+    if solution.proof in PROVEN:
         return solution.vector[name]  # optimality is proven for every component
     if name[0] == "U" and tier is not None and tier < len(solution.bounds):
         return solution.bounds[tier]
@@ -112,7 +110,7 @@ def as_json(
         "curve": [_point(point) for point in curve],
         "waiting": list(map(str, waiting(computed))),
         "forbidden": None if verdict is None else as_fields(verdict),
-        "leftOut": _refusals(built.left_out.values()) if built else [],
+        "leftOut": list(map(str, built.left_out.values())) if built else [],
         "fixed": dict(_checks(built)) if built else {},
         "fixedExample": _examples(built) if built else {},
     }
@@ -189,10 +187,6 @@ def _point(point: PricePoint) -> dict[str, Any]:
     }
 
 
-def _refusals(refusals: Iterable[Refusal]) -> list[str]:
-    return [str(refusal) for refusal in refusals]
-
-
 def _checks(built: BuiltProblem) -> Counter[str]:
     return Counter(refusal.check for refusal in built.fixed.values())
 
@@ -236,7 +230,7 @@ def print_tables(
     if wide:
         for line in _solver_lines(computed, verdict):
             console.print(Text(line))
-    elif computed.plan is not None and computed.solution is not None and computed.solution.proof not in _PROVEN:
+    elif computed.plan is not None and computed.solution is not None and computed.solution.proof not in PROVEN:
         console.print("A better plan may exist.")
 
 
@@ -272,15 +266,12 @@ def _answer(computed: ComputedPlan, verdict: PendingExplanation | None) -> Itera
         yield f"no plan: {verdict or _why(computed)}{unasked}"
 
 
+def _table(*columns: Column | str, title: str | None = None) -> Table:
+    return Table(*columns, title=title, show_edge=False, pad_edge=False)
+
+
 def _plan(entries: Sequence[PlanEntry]) -> Table:
-    table = Table(
-        "step",
-        "what",
-        *map(wrapping_column, ("pod", "from", "to", "why")),
-        title="Plan",
-        show_edge=False,
-        pad_edge=False,
-    )
+    table = _table("step", "what", *map(wrapping_column, ("pod", "from", "to", "why")), title="Plan")
     for number, entry in enumerate(entries, start=1):
         cells = (str(number), entry.verb, str(entry), entry.source or "-", entry.target or "-", entry.reason)
         table.add_row(*map(Text, cells), style=ACTIONS[entry.action])
@@ -288,9 +279,7 @@ def _plan(entries: Sequence[PlanEntry]) -> Table:
 
 
 def _vector(built: BuiltProblem, solution: Solution) -> Table:
-    table = Table(
-        "", "compared, most important first", "plan", "doing nothing", "bound", "gap", show_edge=False, pad_edge=False
-    )
+    table = _table("", "compared, most important first", "plan", "doing nothing", "bound", "gap")
     for row in rows(built, solution):
         cells = (row.name, row.meaning, str(row.plan), str(row.nothing), _number(row.bound), _number(row.gap))
         table.add_row(*map(Text, cells))
@@ -298,9 +287,7 @@ def _vector(built: BuiltProblem, solution: Solution) -> Table:
 
 
 def _curve(curve: Sequence[PricePoint]) -> Table:
-    table = Table(
-        "price", "placed", "disruptions", "moved", "evicted", "proof", "seconds", show_edge=False, pad_edge=False
-    )
+    table = _table("price", "placed", "disruptions", "moved", "evicted", "proof", "seconds")
     table.title = "Placed pods against disruptions"
     for point in curve:
         counts = (point.placed, point.disruptions, point.moved, point.evicted)
@@ -359,9 +346,7 @@ def print_plans(plans: Collection[Plan], console: Console) -> None:
     name = wrapping_column("plan")
     if console.width >= _TERMINAL_WIDTH:
         name.width = max((len(plan.name) for plan in plans), default=None)
-    table = Table(
-        name, "phase", "placed", "moved", "evicted", wrapping_column("reason"), show_edge=False, pad_edge=False
-    )
+    table = _table(name, "phase", "placed", "moved", "evicted", wrapping_column("reason"))
     for plan in plans:
         status = encode_plan_status(plan)
         phase = "Observed" if plan.observing else str(plan.phase)
@@ -378,7 +363,7 @@ def print_plans(plans: Collection[Plan], console: Console) -> None:
 def print_plan(plan: Plan, console: Console) -> None:
     """Print one plan with its steps and progress."""
     print_plans((plan,), console)
-    table = Table("action", *map(wrapping_column, ("pod", "from", "to", "why")), show_edge=False, pad_edge=False)
+    table = _table("action", *map(wrapping_column, ("pod", "from", "to", "why")))
     for entry in plan.entries:
         cells = (entry.verb, str(entry), entry.source or "-", entry.target or "-", entry.reason)
         table.add_row(*(Text(cell) for cell in cells), style=ACTIONS[entry.action])

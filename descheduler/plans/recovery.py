@@ -19,7 +19,7 @@ from policies.plans.observed import repeats_observed
 from policies.plans.progress import progress
 from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import Cluster
-from policies.values.plans import KEEP_ROOM, Plan, PlanPhase
+from policies.values.plans import Plan, PlanPhase
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.succession")
@@ -97,7 +97,7 @@ class PlanRecovery:
             for plan in self._recent
         )
 
-    def failed_lately(self, now: float, trigger: str = KEEP_ROOM) -> bool:
+    def failed_lately(self, now: float, trigger: str) -> bool:
         """Return whether a plan with this trigger failed recently, including under a previous leader."""
         return any(
             plan.trigger == trigger

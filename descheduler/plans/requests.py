@@ -85,7 +85,7 @@ class PlanRequestQueue:
     _waiting: dict[str, PlanRequest] = field(default_factory=dict)
     _requested: threading.Event = field(default_factory=threading.Event)
     _cancelled: threading.Event = field(default_factory=threading.Event)
-    _computing: str = ""
+    computing: str = ""  # the trigger of the solve that is running, empty while there is none
     _measured: tuple[LoadMeasurements, float] = (NOTHING_MEASURED, -math.inf)
     _busy: bool = False
     _observed: dict[str, PlanRequest] = field(default_factory=dict, init=False)
@@ -109,11 +109,6 @@ class PlanRequestQueue:
     def waits(self) -> bool:
         """Whether a request is queued."""
         return bool(self._waiting)
-
-    @property
-    def computing(self) -> str:
-        """The trigger of the solve that is running, empty while there is none."""
-        return self._computing
 
     def in_order(self) -> list[PlanRequest]:
         """Return the waiting requests, the most urgent first."""
@@ -148,7 +143,7 @@ class PlanRequestQueue:
             self._waiting[request.trigger] = request
             if request.purpose.expires:
                 self._standings = request.measured.standings, request.at
-                if self._repeated and self._computing:  # a hot node must not wait for a search that failed before
+                if self._repeated and self.computing:  # relief must not wait for a search that failed before
                     self.cancel()
             if self._observing:
                 self.cancel()
@@ -194,11 +189,7 @@ class PlanRequestQueue:
     def done(self) -> None:
         """Mark the current attempt as finished."""
         self._busy = self._interruptible = self._observing = False
-        self._computing = ""
-
-    def solving(self, trigger: str) -> None:
-        """Set the trigger of the running solve; an empty string means that none is running."""
-        self._computing = trigger
+        self.computing = ""
 
     def cancel(self) -> None:
         """Cancel the running solve."""
@@ -206,7 +197,7 @@ class PlanRequestQueue:
 
     def cancel_background(self) -> None:
         """Cancel the running solve if no pod waits for its plan."""
-        if purpose_of(self._computing).background:
+        if purpose_of(self.computing).background:
             self.cancel()
 
     def wake(self) -> None:

@@ -89,7 +89,7 @@ class PlanLoop:
         if self.clock.monotonic() >= self._ready_at and not (self.planner.ready() and self.planner.settle()):
             self._ready_at = self.clock.monotonic() + _LOOK_EVERY
         if self.pods is not None and self.planner.memory.why_none:
-            self.planner.expire_no_plan(self.pods())
+            self.planner.no_plan.expire(self.pods())
         self.between_attempts()
         self.step(stop, timeout=timeout)
 
@@ -420,16 +420,13 @@ class PlanService:
         """Return the policy's solver, which stays open until the policy wants another one."""
         section = self._setting.policy().policy.plan
         self._solved_at = self._setting.clock.monotonic()
-        with self._opening:
-            return self._open(section)
-
-    def _open(self, section: Plan) -> Solver:
         key = section.solver, section.command
-        if self._solver is None or self._solver[0] != key:
-            if self._solver is not None:
-                self._solver[1].close()
-            self._solver = key, (self._setting.open_solver or self._open_resident)(section)
-        return self._solver[1]
+        with self._opening:
+            if self._solver is None or self._solver[0] != key:
+                if self._solver is not None:
+                    self._solver[1].close()
+                self._solver = key, (self._setting.open_solver or self._open_resident)(section)
+            return self._solver[1]
 
     def _open_resident(self, section: Plan) -> GuardedSolver:
         return open_solver(section, resident=True, folder=self._setting.failed_solves)

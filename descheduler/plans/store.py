@@ -66,20 +66,16 @@ class PlanStore:
         spec = {**optional, **raw["spec"], "vector": {**dict.fromkeys(earlier), **plan.vector}}
         return self._noted(self._update(plan, {"spec": spec, "status": raw["status"]}))
 
-    def progress(self, plan: Plan) -> bool:
-        """Write the status if the phase changed; other changes are written at most once a second.
-
-        Return whether the phase is known to be written.
-        """
+    def progress(self, plan: Plan) -> None:
+        """Write the status if the phase changed; other changes are written at most once a second."""
         last = self._written if self._written is not None and self._written.uid == plan.uid else None
-        known = last is not None and last.phase is plan.phase
         if last is not None and custom_resources.encode_plan_status(last) == custom_resources.encode_plan_status(plan):
-            return known
+            return
         if self._tried is not None:
             at, phase = self._tried
             if phase is plan.phase and self._clock.monotonic() - at < _WRITE_EVERY:
-                return known
-        return self.write(plan)
+                return
+        self.write(plan)
 
     def write(self, plan: Plan) -> bool:
         """Write the status; return False on failure."""
@@ -215,23 +211,13 @@ class PlanSlotStore:
         self._namespace = namespace
         self._clock = clock
         self._lock = threading.Lock()
-        self._held: PlanSlot | None = None
-        self._lost = ""
+        self.held: PlanSlot | None = None  # as this process last wrote it, or None if it holds no plan of this process
+        self.lost = ""  # why this process's plan is no longer in the slot; empty if this process removed it
         self._renewed = -math.inf
-
-    @property
-    def held(self) -> PlanSlot | None:
-        """The slot as this process last wrote it, or None if it holds no plan of this process."""
-        return self._held
-
-    @property
-    def lost(self) -> str:
-        """Why this process's plan is no longer in the slot; empty if this process removed it."""
-        return self._lost
 
     def renewed_for(self) -> float:
         """Return the seconds since the last successful write of the slot began, or infinity if it is not held."""
-        return math.inf if self._held is None else self._clock.monotonic() - self._renewed
+        return math.inf if self.held is None else self._clock.monotonic() - self._renewed
 
     def read(self) -> PlanSlot:
         """Return the stored slot, or an empty one if it does not exist.
@@ -263,7 +249,7 @@ class PlanSlotStore:
     def renew(self) -> bool:
         """Renew the slot; False if it is not ours or the API call failed."""
         with self._lock:
-            held = self._held
+            held = self.held
             if held is None:
                 return False
             try:
@@ -271,12 +257,12 @@ class PlanSlotStore:
             except api.ApiError as error:
                 _SLOT_LOG.warning("the slot could not be renewed: %s", error)
                 return False
-            return self._held is not None
+            return self.held is not None
 
     def look(self) -> None:
         """Check whether the slot still names this process's plan; an API error changes nothing."""
         with self._lock:
-            if self._held is None:
+            if self.held is None:
                 return
             try:
                 seen = self.read()
@@ -289,13 +275,13 @@ class PlanSlotStore:
     def free(self) -> bool:
         """Empty the slot if it holds our plan; False if an API call failed."""
         with self._lock:
-            self._held = None
-            self._lost = ""
+            self.held = None
+            self.lost = ""
             try:
                 seen = self.read()
                 if seen.plan is not None and seen.holder == self.holder:
                     self._put(_emptied(seen))
-                    self._held = None
+                    self.held = None
             except api.ApiError as error:
                 _SLOT_LOG.warning("the slot could not be released and will expire: %s", error)
                 return False
@@ -314,7 +300,7 @@ class PlanSlotStore:
             seen = self.read()
             if seen.plan is not None and leads():
                 self._put(_emptied(seen))
-            self._held = None
+            self.held = None
         return seen
 
     def run(self, stop: threading.Event) -> None:
@@ -334,7 +320,7 @@ class PlanSlotStore:
                 self._lose(seen)
 
     def _is_ours(self, seen: PlanSlot) -> bool:
-        held = self._held
+        held = self.held
         return held is not None and (seen.plan_uid, seen.revision, seen.holder) == (
             held.plan_uid,
             held.revision,
@@ -342,9 +328,9 @@ class PlanSlotStore:
         )
 
     def _lose(self, seen: PlanSlot) -> None:
-        self._lost = _loss_reason(seen)
-        self._held = None
-        _SLOT_LOG.warning("the active plan lost its slot: %s", self._lost)
+        self.lost = _loss_reason(seen)
+        self.held = None
+        _SLOT_LOG.warning("the active plan lost its slot: %s", self.lost)
 
     def _put(self, wanted: PlanSlot) -> None:
         began = self._clock.monotonic()
@@ -356,13 +342,12 @@ class PlanSlotStore:
             path = custom_resources.slots_path(self._namespace)
             method = "POST"
         written = self._api.request(method, path, body=body, timeout=_CALL_SECONDS).body
-        self._held = custom_resources.decode_slot(written)
-        self._lost = ""
+        self.held = custom_resources.decode_slot(written)
+        self.lost = ""
         self._renewed = began
 
 
 def _loss_reason(seen: PlanSlot) -> str:
-    """Describe how this process lost the slot."""
     if not seen.resource_version:
         return "the slot was deleted"
     if seen.plan is None:

@@ -3,9 +3,10 @@
 A plan is an array `where` holding each pod's node. docs/design/plans.md explains the classes and the scores.
 """
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Final
+from typing import Any, Final
 
 import numpy as np
 import numpy.typing as npt
@@ -15,6 +16,7 @@ from descheduler.solver.solution import Options
 
 type Ints = npt.NDArray[np.int64]
 type Bools = npt.NDArray[np.bool_]
+type Reals = npt.NDArray[np.float64]
 NOWHERE: Final = -1
 _MAX_EXACT_AMOUNT: Final = 2**46  # 70 TB: sums over 100,000 pods fit into 64 bits
 
@@ -37,7 +39,7 @@ class ProblemArrays:
 
     requests: Ints
     room: Ints
-    scale: npt.NDArray[np.float64]
+    scale: Reals
     tier: Ints
     weight: Ints
     origin: Ints
@@ -45,7 +47,7 @@ class ProblemArrays:
     home: Sequence[int]
     running: Bools
     leaving: Bools
-    keep_first: npt.NDArray[np.float64]
+    keep_first: Reals
     mask_of: Ints
     masks: Bools
     closed: Bools
@@ -57,11 +59,9 @@ def tabulate(problem: Problem) -> ProblemArrays:
     """Convert a problem to arrays. An overcommitted node is closed, and its room is raised to its current usage."""
     items = problem.items
     sites = problem.sites
-    amounts = _amounts(problem)
+    requests, room, exact = _amounts(problem)
     node = np.array([NOWHERE if item.node is None else item.node for item in items], dtype=np.int64)
     leaving = np.array([item.must_leave for item in items], dtype=np.bool_) & (node >= 0)
-    room = amounts.room
-    requests = amounts.requests
     np.subtract.at(room, node[leaving], requests[leaving])  # a relief victim's capacity is not freed
     origin = np.where(leaving, NOWHERE, node)
     use = np.zeros_like(room)
@@ -86,7 +86,7 @@ def tabulate(problem: Problem) -> ProblemArrays:
         masks=masks,
         closed=closed,
         tiers=problem.tiers,
-        exact=amounts.exact,
+        exact=exact,
     )
 
 
@@ -101,7 +101,36 @@ def covers(have: Ints, asked: Ints) -> Bools:
     return enough
 
 
-def shares(amounts: Ints, scale: npt.NDArray[np.float64]) -> npt.NDArray[np.float64]:
+def fit_matrix(left: Ints, right: Ints) -> Bools:
+    """Return a matrix of which rows of `left` fit into which rows of `right` in every resource."""
+    enough: Bools = np.ones((len(left), len(right)), dtype=np.bool_)
+    for resource in range(left.shape[1]):
+        enough &= left[:, resource][:, None] <= right[:, resource][None, :]
+    return enough
+
+
+def distinct_rows(rows: npt.NDArray[Any]) -> tuple[Ints, Ints]:
+    """Return a number for each row, shared by equal rows, and the first row of each number.
+
+    This is ten times faster than `np.unique` along an axis.
+    """
+    order = np.lexsort(rows.T)
+    starts = np.ones(len(rows), dtype=np.bool_)
+    starts[1:] = (rows[order[1:]] != rows[order[:-1]]).any(axis=1)
+    number = np.empty(len(rows), dtype=np.int64)
+    number[order] = starts.cumsum() - 1
+    return number, order[starts]
+
+
+def free_room(tables: ProblemArrays, where: Ints) -> Ints:
+    """Return the room that a plan leaves on each node."""
+    free = tables.room.copy()
+    placed = where >= 0
+    np.subtract.at(free, where[placed], tables.requests[placed])
+    return free
+
+
+def shares(amounts: Ints, scale: Reals) -> Reals:
     """Return each row's size: the sum of its amounts, each as a fraction of the largest node's room."""
     total = np.zeros(len(amounts))
     for resource, factor in enumerate(scale.tolist()):
@@ -109,15 +138,8 @@ def shares(amounts: Ints, scale: npt.NDArray[np.float64]) -> npt.NDArray[np.floa
     return total
 
 
-@dataclass(frozen=True, slots=True)
-class _Amounts:
-    requests: Ints
-    room: Ints
-    exact: bool
-
-
-def _amounts(problem: Problem) -> _Amounts:
-    """Return requests and room in units whose sums fit into 64 bits.
+def _amounts(problem: Problem) -> tuple[Ints, Ints, bool]:
+    """Return requests and room in units whose sums fit into 64 bits, and whether they are exact.
 
     Amounts stay exact up to 2^46. Larger nodes get a coarser unit, with requests rounded up and room rounded down.
     """
@@ -129,7 +151,7 @@ def _amounts(problem: Problem) -> _Amounts:
     most = room.max(axis=0, initial=0)
     unit = most // _MAX_EXACT_AMOUNT + 1
     requests = -(-np.minimum(requests, most + 1) // unit)
-    return _Amounts(requests, room // unit, bool((unit == 1).all()))
+    return requests, room // unit, bool((unit == 1).all())
 
 
 def _masks(problem: Problem, closed: Bools) -> tuple[Bools, Ints]:
@@ -293,15 +315,13 @@ def _assign_class(tables: ProblemArrays, members: Ints, places: Ints) -> Ints:
     """
     # The sort is stable, so ties follow the problem's order and runs are reproducible.
     ranked = np.lexsort((-tables.keep_first[members], ~tables.running[members]))
-    left: dict[int, int] = {}
-    for place in places[places >= 0].tolist():
-        left[place] = left.get(place, 0) + 1
+    left = Counter(places[places >= 0].tolist())
     origins = tables.origin[members].tolist()
     settled = np.full(len(members), NOWHERE, dtype=np.int64)
     waiting: list[int] = []
     for position in ranked.tolist():
         home = origins[position]
-        if home >= 0 and left.get(home, 0) > 0:
+        if home >= 0 and left[home] > 0:
             left[home] -= 1
             settled[position] = home
         else:
@@ -344,7 +364,7 @@ def score(tables: ProblemArrays, where: Ints) -> PlanScore:
     )
 
 
-def _by_tier(tables: ProblemArrays, chosen: np.ndarray[tuple[int], np.dtype[np.bool_]]) -> tuple[int, ...]:
+def _by_tier(tables: ProblemArrays, chosen: Bools) -> tuple[int, ...]:
     return tuple(np.bincount(tables.tier[chosen], minlength=tables.tiers).tolist())
 
 

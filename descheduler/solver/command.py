@@ -45,7 +45,7 @@ class CommandSolver:
         """Return the program's plan, or the empty plan with the error if it gave none."""
         began = time.monotonic()
         try:
-            answer, cut = self._ask(problem, options, stop)
+            answer, cut = self.ask(problem, options, stop)
         except ExternalError as failed:
             _LOG.warning("external solver: %s", failed, extra={"command": self._command[0], "kind": failed.kind})
             findings = SolverReport(solver=self.name, counts={failed.kind: 1}, troubles=(str(failed),))
@@ -58,12 +58,8 @@ class CommandSolver:
         )
         return solution.conclude(problem, answer.assignment, options, findings)
 
-    def ask(self, problem: Problem, options: Options, stop: Stop) -> protocol.Answer:
-        """Return the last answer that the program gave, or raise `ExternalError`."""
-        return self._ask(problem, options, stop)[0]
-
-    def _ask(self, problem: Problem, options: Options, stop: Stop) -> tuple[protocol.Answer, ExternalError | None]:
-        """Return the last complete answer and, if the program was killed, the reason."""
+    def ask(self, problem: Problem, options: Options, stop: Stop) -> tuple[protocol.Answer, ExternalError | None]:
+        """Return the last complete answer, and the reason if the program was killed. May raise `ExternalError`."""
         # `start` is not part of the protocol, and a program may reject unknown fields.
         request = protocol.encode(protocol.Request(problem=problem, options=replace(options, start=None)))
         with ExitStack() as files:

@@ -12,8 +12,8 @@ from typing import Final
 import numpy as np
 
 from descheduler.solver.arrays import PlanScore
-from descheduler.solver.cpsat.model import Model, total
-from descheduler.solver.cpsat.variables import Sum
+from descheduler.solver.cpsat.model import Model
+from descheduler.solver.cpsat.variables import Sum, sum_of
 from descheduler.solver.search import CpSatResult, IncumbentSearch, Status
 
 Limit = tuple[Sum, int]
@@ -40,7 +40,7 @@ def price_limits(search: IncumbentSearch, model: Model, gained: Sum, now: int) -
     price = search.options.price
     if price is None:
         return []
-    return [(total(model.weights).plus(gained, price), search.score.weight + price * now)]
+    return [(sum_of(model.weights).plus(gained, price), search.score.weight + price * now)]
 
 
 def frozen_tier_limits(search: IncumbentSearch, model: Model, tier: int) -> list[Limit]:
@@ -73,6 +73,10 @@ class LowerBounds:
             found.append(max(0, least - sum(found)))
         return found
 
+    def are_met_by(self, score: PlanScore) -> bool:
+        """Whether every tier has reached its target."""
+        return all(now <= target for now, target in zip(score.unplaced, self.targets(), strict=True))
+
 
 class TargetLadder:
     """Places more pods by limiting a tier's unplaced pods and relaxing the limit until the model is feasible.
@@ -89,37 +93,34 @@ class TargetLadder:
     def climb(self, most: float) -> None:
         """Place more pods without evicting any."""
         until = self._search.clock.used() + most
-        if self._search.options.order == "placement-first" and not self._full():
+        if self._search.options.order == "placement-first" and not self._known.are_met_by(self._search.score):
             self._joint(most if self._model.builder.size <= _SMALL_MODEL else most * _JOINT_SHARE)
         for tier in range(len(self._model.unplaced)):
             self._tier(tier, until)
-
-    def _full(self) -> bool:
-        return all(now <= goal for now, goal in zip(self._search.score.unplaced, self._known.targets(), strict=True))
 
     def _joint(self, most: float) -> None:
         """Try to reach the targets of all tiers at once, which leaves only disruptions to minimise."""
         search = self._search
         model = self._model
-        unplaced = total(model.unplaced)
+        unplaced = sum_of(model.unplaced)
         limits = [
             *zip(model.evicted, search.score.evicted, strict=True),
             *zip(model.unplaced, self._known.targets(), strict=True),
             *price_limits(search, model, unplaced, sum(search.score.unplaced)),
         ]
-        search.attempt(model, limits, total(model.weights), most=most)
+        search.attempt(model, limits, sum_of(model.weights), most=most)
 
     def _tier(self, tier: int, until: float) -> None:
         search = self._search
         model = self._model
         above = sum(search.score.unplaced[:tier])
-        goal = max(0, self._known.without_eviction[tier] - above)
-        while goal < search.score.unplaced[tier]:
+        target = max(0, self._known.without_eviction[tier] - above)
+        while target < search.score.unplaced[tier]:
             left = until - search.clock.used()
-            rungs = search.score.unplaced[tier] - goal
+            rungs = search.score.unplaced[tier] - target
             limits: list[Limit] = [
                 *placement_limits(model, search.score),
-                (model.unplaced[tier], goal),
+                (model.unplaced[tier], target),
                 *frozen_tier_limits(search, model, tier),
                 *price_limits(search, model, model.unplaced[tier], search.score.unplaced[tier]),
             ]
@@ -127,11 +128,11 @@ class TargetLadder:
                 return
             if search.clock.used() >= until or search.clock.over():
                 return
-            goal += 1
+            target += 1
 
     def _disruptions(self, tier: int) -> Sum:
         weights = self._model.weights
-        return weights[tier] if self._search.options.order == "frozen" else total(weights)
+        return weights[tier] if self._search.options.order == "frozen" else sum_of(weights)
 
 
 @dataclass(frozen=True, slots=True)
@@ -195,7 +196,7 @@ class Prover:
 
     def _losses(self, tier: int) -> Sum:
         """Return the cost of improving a tier: the disruptions, plus a penalty for each pod that is displaced."""
-        weights = total(self._model.weights)
+        weights = sum_of(self._model.weights)
         for lost in (*self._model.evicted[tier:], *self._model.unplaced[tier + 1 :]):
             weights = weights.plus(lost, _UNPLACED_PENALTY)
         return weights
@@ -237,5 +238,5 @@ def _numbers(search: IncumbentSearch, model: Model) -> list[_Objective]:
         if frozen:
             numbers.append(_Objective(model.weights[tier], tier, weight=True))
     if not frozen:
-        numbers.append(_Objective(total(model.weights), len(model.unplaced) - 1, weight=True))
+        numbers.append(_Objective(sum_of(model.weights), len(model.unplaced) - 1, weight=True))
     return numbers

@@ -9,9 +9,9 @@ from typing import Final
 
 import numpy as np
 
-from descheduler.solver.arrays import Bools, Ints
-from descheduler.solver.cpsat.model import Model, total
-from descheduler.solver.cpsat.variables import subproblem_around
+from descheduler.solver.arrays import Bools, Ints, Reals, free_room
+from descheduler.solver.cpsat.model import Model
+from descheduler.solver.cpsat.variables import subproblem_around, sum_of
 from descheduler.solver.exact import Limit, frozen_tier_limits, placement_limits, price_limits
 from descheduler.solver.search import IncumbentSearch, Status
 
@@ -45,7 +45,7 @@ class NeighbourhoodSearch:
         """Place more pods until the deadline or until every tier reaches its target."""
         search = self._search
         while search.clock.used() < until and search.clock.allows_model():
-            short = [tier for tier, goal in enumerate(targets) if search.score.unplaced[tier] > goal]
+            short = [tier for tier, target in enumerate(targets) if search.score.unplaced[tier] > target]
             if not short or self._exhausted:
                 return
             self._rounds += 1
@@ -71,7 +71,7 @@ class NeighbourhoodSearch:
         model = self._model(sites)
         # Under `frozen`, which pods may be disrupted depends on the tier that gains; otherwise any gain counts.
         frozen = search.options.order == "frozen"
-        gained = model.unplaced[tier] if frozen else total(model.unplaced)
+        gained = model.unplaced[tier] if frozen else sum_of(model.unplaced)
         now = search.score.unplaced[tier] if frozen else sum(search.score.unplaced)
         limits: list[Limit] = [
             *placement_limits(model, search.score),
@@ -79,7 +79,7 @@ class NeighbourhoodSearch:
             *frozen_tier_limits(search, model, tier),
             *price_limits(search, model, gained, now),
         ]
-        outcome = search.attempt(model, limits, total(model.weights), most=self._patience, alone=True, first=True)
+        outcome = search.attempt(model, limits, sum_of(model.weights), most=self._patience, alone=True, first=True)
         if outcome.status is Status.INFEASIBLE:
             self._exhausted = len(sites) == len(free) and len(np.flatnonzero(search.where < 0)) <= _WAITING
             self._size = min(self._size + 1, _MOST)
@@ -96,7 +96,7 @@ class NeighbourhoodSearch:
         model = self._model(self._linked(self._polished))
         limits = [*placement_limits(model, search.score), *frozen_tier_limits(search, model, len(model.weights))]
         before = search.score
-        outcome = search.attempt(model, limits, total(model.weights), most=_POLISHING, alone=True)
+        outcome = search.attempt(model, limits, sum_of(model.weights), most=_POLISHING, alone=True)
         if search.score is before and outcome.status is Status.OPTIMAL:
             self._polished = min(self._polished + 1, _MOST)
         elif outcome.status is not Status.OPTIMAL:
@@ -137,16 +137,13 @@ class NeighbourhoodSearch:
         frame = subproblem_around(search.prepared, search.where, sites, waiting)
         return Model(frame, evict_for_count=search.options.evict_for_count)
 
-    def _draw(self, weights: np.ndarray[tuple[int], np.dtype[np.float64]], count: int) -> Ints:
+    def _draw(self, weights: Reals, count: int) -> Ints:
         some = min(count, len(weights))
         drawn: Ints = self._random.choice(len(weights), some, replace=False, p=weights / weights.sum())
         return drawn
 
-    def _shares(self) -> np.ndarray[tuple[int], np.dtype[np.float64]]:
+    def _shares(self) -> Reals:
         """Return each node's free room, summed over resources as fractions of the largest node."""
         tables = self._search.prepared.tables
-        where = self._search.where
-        free = tables.room.copy()
-        placed = where >= 0
-        np.subtract.at(free, where[placed], tables.requests[placed])
+        free = free_room(tables, self._search.where)
         return np.asarray((free * tables.scale).sum(axis=1).clip(min=0.0))

@@ -21,6 +21,8 @@ from descheduler.solver.problem import Gang, Problem
 from descheduler.solver.protocol import Rejected
 from descheduler.solver.solution import (
     LARGEST,
+    PROVEN,
+    UNPROVEN,
     Assignment,
     Options,
     Proof,
@@ -37,12 +39,10 @@ from policies.values.formatting import INSTALL_OPTIMISER
 _LOG = logging.getLogger("descheduler.optimiser.guarding")
 
 _GANG_ROUNDS: Final = 5  # arbitrary; each round drops half of the incomplete gangs and gets half of the remaining time
-_UNPROVEN: Final = {Proof.IMPROVED_PROVEN: Proof.IMPROVED, Proof.NOTHING_BETTER: Proof.NOTHING_FOUND}
 
 _MOST_SAVED: Final = 20  # arbitrary; the first few files are enough to diagnose a recurring bug
 _MOST_BYTES: Final = 8 * 2**20  # the pod keeps these files in memory; a large problem takes several megabytes
 _MAX_REPORTED: Final = 20  # violations reported for one plan
-_PROVEN: Final = frozenset([Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER])
 
 
 def solve_with_gangs(solver: Solver, problem: Problem, options: Options, stop: Stop) -> Solution:
@@ -105,7 +105,7 @@ def _merge_rounds(answers: list[Solution]) -> Solution:
     counts = sum((Counter(dict(answer.counts)) for answer in answers), Counter[str]())
     return replace(
         last,
-        proof=_UNPROVEN.get(last.proof, last.proof),
+        proof=UNPROVEN.get(last.proof, last.proof),
         bounds=first.bounds,
         disruptions_bound=None,
         counts={**counts, "gangs-incomplete": len(answers) - 1},
@@ -116,18 +116,9 @@ class GuardedSolver:
     """A solver whose answers are checked. Rejected answers and failed problems are saved in `folder`, if given."""
 
     def __init__(self, solver: Solver, *, folder: Path | None = None) -> None:
-        self._solver = solver
+        self.name = solver.name
+        self.unchecked = solver
         self._folder = folder
-
-    @property
-    def name(self) -> str:
-        """Return the name of the wrapped solver."""
-        return self._solver.name
-
-    @property
-    def unchecked(self) -> Solver:
-        """Return the wrapped solver."""
-        return self._solver
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
         """Return the solver's plan if it passes the checker, otherwise the empty plan."""
@@ -135,21 +126,21 @@ class GuardedSolver:
         if unsound:
             _LOG.error("invalid placement problem: %s", "; ".join(unsound[:_MAX_REPORTED]))
             return _unsound(problem, self.name, unsound)
-        solution = solve_with_gangs(self._solver, problem, options, stop)
+        solution = solve_with_gangs(self.unchecked, problem, options, stop)
         began = time.monotonic()
         violations = check(problem, solution.assignment, options)
         took = time.monotonic() - began
         if violations:
             return self._reject(problem, options, solution, violations)
         if has_failed(solution):
-            saved = self._save(self._document(problem, options, solution, solution.troubles), "failed")
+            saved = self._save("failed", problem, options, solution, solution.troubles)
             _LOG.error("solver %s failed (input: %s): %s", self.name, saved or "not saved", dict(solution.counts))
         timings = {**solution.timings, "check": took}
         return _recomputed(problem, options, replace(solution, timings=timings))
 
     def close(self) -> None:
         """Close the wrapped solver, if it can be closed."""
-        close = getattr(self._solver, "close", None)
+        close = getattr(self.unchecked, "close", None)
         if close is not None:
             close()
 
@@ -157,7 +148,7 @@ class GuardedSolver:
         self, problem: Problem, options: Options, solution: Solution, violations: tuple[Violation, ...]
     ) -> Solution:
         errors = tuple(str(violation) for violation in violations[:_MAX_REPORTED])
-        saved = self._save(self._document(problem, options, solution, errors), "rejected")
+        saved = self._save("rejected", problem, options, solution, errors)
         _LOG.error("rejected a plan from solver %s (%s): %s", self.name, saved or "not saved", "; ".join(errors))
         findings = SolverReport(
             solver=solution.solver,
@@ -167,18 +158,18 @@ class GuardedSolver:
         )
         return conclude(problem, doing_nothing(problem), options, findings)
 
-    def _document(self, problem: Problem, options: Options, solution: Solution, errors: tuple[str, ...]) -> Rejected:
-        return Rejected(
+    def _save(
+        self, what: str, problem: Problem, options: Options, solution: Solution, errors: tuple[str, ...]
+    ) -> Path | None:
+        if self._folder is None:
+            return None
+        document = Rejected(
             solver=self.name,
             problem=problem,
             options=options,
             assignment=tuple(map(_saveable, solution.assignment)),
             violations=errors,
         )
-
-    def _save(self, document: Rejected, what: str) -> Path | None:
-        if self._folder is None:
-            return None
         content = protocol.encode(document)
         path = self._folder / f"{what}-{hashlib.sha256(content).hexdigest()[:16]}.json"
         try:
@@ -212,7 +203,7 @@ def _unsound(problem: Problem, name: str, unsound: tuple[str, ...]) -> Solution:
 
 def _recomputed(problem: Problem, options: Options, solution: Solution) -> Solution:
     """Recompute `vector`, `baseline` and `proof` from the assignment instead of trusting the solver's values."""
-    findings = SolverReport(solver=solution.solver, proven=solution.proof in _PROVEN)
+    findings = SolverReport(solver=solution.solver, proven=solution.proof in PROVEN)
     verified = conclude(problem, solution.assignment, options, findings)
     return replace(
         solution,

@@ -156,3 +156,17 @@ class Problem:
     spreads: tuple[Spread, ...] = ()
     gangs: tuple[Gang, ...] = ()
     max_disruptions: int | None = None
+
+
+def constrained_pods(problem: Problem) -> frozenset[int]:
+    """Return the pods that take part in a host port, anti-affinity, affinity or spread constraint."""
+    members: set[int] = set()
+    for exclusive in problem.exclusives:
+        members.update(exclusive.members)
+    for anti_affinity in problem.separations:
+        members.update(anti_affinity.carriers, anti_affinity.others)
+    for affinity in problem.attractions:
+        members.update(affinity.carriers, affinity.matching)
+    for spread in problem.spreads:
+        members.update(spread.carriers, spread.counted)
+    return frozenset(members)

@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from enum import StrEnum
-from pathlib import Path
 from typing import Final, Protocol
 
 from ortools.sat.python import cp_model
@@ -73,7 +72,7 @@ class CpSatRunner:
             watcher.join()
 
     def solve(
-        self, model: cp_model.CpModel, effort: CpSatSettings, found: Callable[[Values], None] | None = None
+        self, model: cp_model.CpModel, effort: CpSatSettings, found: Callable[[Values], object] | None = None
     ) -> CpSatResult:
         """Search until solved, out of time or cancelled, passing each solution to `found`."""
         solver = cp_model.CpSolver()
@@ -102,7 +101,7 @@ class CpSatRunner:
 class _SolutionCallback(cp_model.CpSolverSolutionCallback):
     """Passes each intermediate solution to a function."""
 
-    def __init__(self, found: Callable[[Values], None]) -> None:
+    def __init__(self, found: Callable[[Values], object]) -> None:
         super().__init__()
         self._found = found
 
@@ -168,7 +167,6 @@ class IncumbentSearch:
         self.baseline = self.score = score(prepared.tables, self.where)
         self.counts: Counter[str] = Counter()
         self.path: list[ProgressPoint] = []
-        self.failures: Path | None = None
 
     def offer(self, where: Ints) -> bool:
         """Adopt a plan if it is better than the incumbent; return whether it was."""
@@ -218,14 +216,14 @@ class IncumbentSearch:
                 deterministic=self.clock.deterministic,
                 first=first,
             ),
-            found=lambda values: self._note(model, values),
+            found=lambda values: self.offer(model.plan(values)),
         )
         self.clock.charge(outcome.effort)
         self.counts[outcome.status.value] += 1
         if outcome.status is Status.MODEL_INVALID:
-            self.save(model, "invalid")
+            self.counts["failed-invalid"] += 1
         if outcome.values is not None:
-            self._note(model, outcome.values)
+            self.offer(model.plan(outcome.values))
         return outcome
 
     def solve_alone(self, builder: ModelBuilder, *, most: float) -> CpSatResult:
@@ -236,16 +234,6 @@ class IncumbentSearch:
         self.clock.charge(outcome.effort)
         self.counts[outcome.status.value] += 1
         return outcome
-
-    def _note(self, model: Formulation, values: Values) -> None:
-        self.offer(model.plan(values))
-
-    def save(self, model: Formulation, what: str) -> None:
-        """Count an internal failure and export the model to the `failures` folder, if set."""
-        self.counts[f"failed-{what}"] += 1
-        if self.failures is not None:
-            name = f"{what}-{len(list(self.failures.glob('*.pb')))}.pb"
-            model.builder.model.export_to_file(str(self.failures / name))
 
     def _placed(self, found: PlanScore) -> tuple[int, ...]:
         return tuple(

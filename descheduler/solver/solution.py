@@ -37,6 +37,11 @@ class Proof(StrEnum):
     """
 
 
+PROVEN: Final = frozenset({Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER})
+UNPROVEN: Final = {Proof.IMPROVED_PROVEN: Proof.IMPROVED, Proof.NOTHING_BETTER: Proof.NOTHING_FOUND}
+"""What each result becomes when its proof no longer holds."""
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Options:
     """Solver options. `time_limit` is in wall-clock seconds and includes building the model.

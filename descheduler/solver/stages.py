@@ -13,7 +13,6 @@ import math
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from pathlib import Path
 from typing import Final
 
 import numpy as np
@@ -63,16 +62,13 @@ class SolveState:
     `proven` means that the incumbent is optimal, which may only be claimed if `exact` is true.
     """
 
-    def __init__(
-        self, problem: Problem, options: Options, stop: Stop, engine: CpSatRunner, failures: Path | None
-    ) -> None:
+    def __init__(self, problem: Problem, options: Options, stop: Stop, engine: CpSatRunner) -> None:
         self.problem = problem
         self.options = options
         self.clock = SolveClock(options, stop, pods=len(problem.items))
         self.tables = tabulate(problem)
         self.prepared = PreparedProblem(problem, self.tables, classify(problem, self.tables))
         self.search = IncumbentSearch(self.prepared, options, self.clock, engine)
-        self.search.failures = failures
         self.hopeless = self.search.hopeless
         self.rules = HeuristicContext(
             classes=self.prepared.classes,
@@ -111,7 +107,7 @@ class SolveState:
     @property
     def full(self) -> bool:
         """Whether no tier could place more pods without evictions."""
-        return all(now <= goal for now, goal in zip(self.search.score.unplaced, self.known.targets(), strict=True))
+        return self.known.are_met_by(self.search.score)
 
     @property
     def evident(self) -> bool:
@@ -158,12 +154,9 @@ def _by_tier(least: tuple[int, ...]) -> tuple[int, ...]:
 
 
 class BayplanSolver:
-    """Bayplan's `Solver`, run in this process. Models that fail unexpectedly are saved in the `failures` folder."""
+    """Bayplan's `Solver`, run in this process."""
 
     name = "bayplan"
-
-    def __init__(self, failures: Path | None = None) -> None:
-        self._failures = failures
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
         """Return the best plan found within the options, or the empty plan if none is better."""
@@ -173,7 +166,7 @@ class BayplanSolver:
             return replace(nothing, bounds=(0,) * problem.tiers)
         engine = CpSatRunner(stop)
         with engine.watched():
-            run = SolveState(problem, options, stop, engine, self._failures)
+            run = SolveState(problem, options, stop, engine)
             _Stages(run).go()
             return run.answer(self.name)
 
@@ -226,7 +219,7 @@ class _Stages:
 
         with run.timed("heuristic"):
             state.adopt(start)
-            fill(state, run.prepared.classes, options, hopeless=run.hopeless, after=after)
+            fill(state, replace(run.rules, options=options), after=after)
             self._search.offer(state.where)
             undo_unneeded_moves(state, over=self._clock.over)
             self._search.offer(state.where)
@@ -324,7 +317,7 @@ class _Stages:
         reworked = self._search.score
         around = NeighbourhoodSearch(self._search, hopeless=self._run.hopeless)
         around.grow(self._clock.limit * _GROW, self._run.known.targets())
-        for stage in (self._preempt, self._return):
+        for stage in (self._preempt, self._undo_unneeded_moves):
             if not self._clock.over():
                 stage()
         if self._search.score is not reworked:
@@ -352,13 +345,11 @@ class _Stages:
         rework(state, self._run.rules, over=over, better=lambda: self._search.offer(state.where))
 
     def _preempt(self) -> None:
-        run = self._run
         state = self._run.standing()
-        preempt(state, run.options, hopeless=run.hopeless, over=self._clock.over)
+        preempt(state, self._run.rules)
         self._search.offer(state.where)
 
-    def _return(self) -> None:
-        """Undo the incumbent's unneeded moves."""
+    def _undo_unneeded_moves(self) -> None:
         state = self._run.standing()
         undo_unneeded_moves(state, over=self._clock.over)
         self._search.offer(state.where)

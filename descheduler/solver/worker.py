@@ -62,17 +62,12 @@ class ResidentSolver:
     """
 
     def __init__(self, name: str, *, late_after: float = LATE_AFTER) -> None:
-        self._name = name
+        self.name = name
         self._late_after = late_after
         self._number = 0
         self._solving = threading.Lock()
         self._worker: Worker | None = self._start_worker()
         self._ready_worker: Worker | None = None
-
-    @property
-    def name(self) -> str:
-        """Return the name of the solver in the worker."""
-        return self._name
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
         """Return the worker's answer, or the empty plan if it crashed, was late or ignored a cancellation."""
@@ -80,7 +75,7 @@ class ResidentSolver:
         if not isinstance(answer, str):
             return cast("Solution", answer)
         findings = SolverReport(
-            solver=self._name, counts={answer: 1}, troubles=(f"the worker {_FAILURE_MESSAGES[answer]}",)
+            solver=self.name, counts={answer: 1}, troubles=(f"the worker {_FAILURE_MESSAGES[answer]}",)
         )
         return solution.conclude(problem, doing_nothing(problem), options, findings)
 
@@ -104,7 +99,7 @@ class ResidentSolver:
             worker.close()
 
     def _start_worker(self) -> Worker:
-        return Worker("descheduler.solver.worker_main", self._name, stop_interval=_POLL)
+        return Worker("descheduler.solver.worker_main", self.name, stop_interval=_POLL)
 
     def _ask_in_turn(self, problem: Problem | ConsolidationProblem, options: Options, stop: Stop) -> Answer | str:
         with self._solving:

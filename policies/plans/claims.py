@@ -11,7 +11,7 @@ which ends the plan.
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -184,7 +184,3 @@ class Claims:
         """Return how many planned pods have claimed a place, not counting the pod `beside`."""
         own = self._by_pod.get(beside)
         return self._places[place] - (own is not None and own.place == place)
-
-    def by_node(self) -> Mapping[str, int]:
-        """Return how many unplanned pods have a claim on each node."""
-        return {node: len(pile.pods) for node, pile in self._piles.items()}

@@ -38,7 +38,7 @@ def without_steps(plan: Plan, failed: Iterable[PlanEntry], *, evicted: Container
 def overtaken_steps(plan: Plan, now: Cluster, *, before: Cluster | None) -> list[PlanEntry]:
     """Return the steps that changes in the cluster would end even if their controller were the only one planned.
 
-    Unheld room is lost node by node, so there a pending pod is judged with all that would end with it.
+    Unreserved room is lost node by node, so there a pending pod is judged with all that would end with it.
     """
     if plan.trigger == UNHELD:
         placed = (entry for entry in plan.entries if not entry.disrupts)

@@ -23,23 +23,23 @@ _PENDING_FIRST_FOR: Final = 600.0
 
 
 def newly_unschedulable(
-    context: EvictionContext, *, besides: Container[WorkloadRef | None] = (), near: Iterable[str] | None = None
+    context: EvictionContext, *, besides: Container[WorkloadRef | None] = (), near: Iterable[str]
 ) -> Pod | None:
     """Return a pod in scope that became unschedulable in the last ten minutes, except from workloads in `besides`.
 
-    With `near`, the pod must be able to use one of those nodes.
+    The pod must be able to use one of the nodes in `near`.
     """
     scope = scope_of_waiting(context)
     cluster = context.cluster
     occupancy = context.new_occupancy()
-    nodes = None if near is None else occupancy.rows.named(near)
+    nodes = occupancy.rows.named(near)
     for pod in cluster.pods.values():
         if pod.node is not None or pod.ended or pod.terminating or pod.unschedulable_since is None:
             continue
         recent = context.now - pod.unschedulable_since < _PENDING_FIRST_FOR
         served = context.policy.plan.serves(pod.priority) and scope.exemption(pod) is None
         counts = recent and served and cluster.workload_of.get(pod.uid) not in besides
-        if counts and (nodes is None or nodes_that_could_help(pod, occupancy)[nodes].any()):
+        if counts and nodes_that_could_help(pod, occupancy)[nodes].any():
             return pod
     return None
 

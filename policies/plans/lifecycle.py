@@ -124,20 +124,20 @@ def _end(plan: Plan) -> float:
 class SolveConditions:
     """The inputs, other than the cluster, that determine what a plan may do.
 
-    `hot` holds the nodes that accept no pods, or the victims that must leave one. `fixed` holds the UIDs of pods that
-    plans must leave alone, for example because a check protects them. `allowed` is what remains of each PDB and limit,
-    and `young` the nodes that have not been Ready long enough for a move. All of these can change with time alone.
+    `closed` holds the nodes that accept no pods, or the victims that must leave one. `fixed` holds the UIDs of pods
+    that plans must leave alone, for example because a safety check protects them. `allowed` is what remains of each PDB
+    and limit, and `young` the nodes that have not been Ready long enough for a move. All can change with time alone.
     """
 
     policy_hash: str = ""
-    hot: Collection[str] = ()
+    closed: Collection[str] = ()
     young: Collection[str] = ()
     fixed: Collection[str] = ()
     allowed: Mapping[str, int] = field(default_factory=dict)
 
 
 def state_hash(cluster: Cluster, circumstances: SolveConditions) -> str:
-    """Return an order-independent hash of the solver's input: pods, nodes, allowed disruptions and hot nodes.
+    """Return an order-independent hash of the solver's input: pods, nodes, allowed disruptions and closed nodes.
 
     Signals and resource versions are left out, since they change constantly. `SolvedStates` compares the load.
     """
@@ -160,7 +160,7 @@ def state_hash(cluster: Cluster, circumstances: SolveConditions) -> str:
         ),
         sorted(f"{name} {sorted(labels.items())}" for name, labels in cluster.namespace_labels.items()),
         sorted(cluster.unreadable),
-        sorted(circumstances.hot),
+        sorted(circumstances.closed),
         sorted(circumstances.young),
         sorted(circumstances.fixed),
         sorted(f"{name} {count}" for name, count in circumstances.allowed.items()),

@@ -153,10 +153,10 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     """Return the actual and planned pod counts of each controller in the plan."""
     bound, pending = _count(plan, now)
     # Group once: a plan with hundreds of controllers is checked several times a second.
-    goals = dict[WorkloadRef, dict[KindOnNode, int]]()
+    wanted = dict[WorkloadRef, dict[KindOnNode, int]]()
     headcounts = dict[WorkloadRef, list[Headcount]]()
     for place, count in wanted_counts(plan).items():
-        goals.setdefault(place.kind.controller, {})[place] = count
+        wanted.setdefault(place.kind.controller, {})[place] = count
     for headcount in plan.headcounts:
         headcounts.setdefault(headcount.controller, []).append(headcount)
     losing = {entry.controller for entry in plan.disruptions}
@@ -165,7 +165,7 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     return {
         controller: ControllerTally(
             controller=controller,
-            wanted=goals.get(controller, {}),
+            wanted=wanted.get(controller, {}),
             bound=bound.get(controller, {}),
             pending=pending[controller],
             unplaced=sum(headcount.unplaced for headcount in counted),

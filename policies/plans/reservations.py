@@ -14,7 +14,7 @@ times out. If a planned pod binds and then dies, the plan waits for its replacem
 """
 
 from collections import Counter
-from collections.abc import Collection, Container, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple
 
@@ -49,24 +49,6 @@ def kind_of(pod: Pod) -> PodKind | None:
     return kind(WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name), pod.requests)
 
 
-def kind_among(pod: Pod, controllers: Container[WorkloadRef]) -> PodKind | None:
-    """Return a pod's `PodKind` if one of these controllers owns it, or None otherwise."""
-    if pod.owner is None:
-        return None
-    controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
-    return kind(controller, pod.requests) if controller in controllers else None
-
-
-def kinds_among(pods: Iterable[Pod], controllers: Collection[WorkloadRef]) -> list[tuple[Pod, PodKind]]:
-    """Return the pods that these controllers own, each with its `PodKind`.
-
-    Names are compared first, which skips most pods quickly.
-    """
-    names = {controller.name for controller in controllers}
-    likely = [pod for pod in pods if pod.owner is not None and pod.owner.name in names]
-    return [(pod, of) for pod in likely if (of := kind_among(pod, controllers)) is not None]
-
-
 def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
     """Return the `PodKind` for a controller and a request vector."""
     return PodKind(controller, as_declared(requests))
@@ -97,12 +79,17 @@ class PlanKinds:
 
     def of(self, pod: Pod) -> PodKind | None:
         """Return the `PodKind` under which the plan counts a pod, or None if its controller is not in the plan."""
-        own = kind_among(pod, self._by_controller)
-        return None if own is None else self._covering(own)
+        if pod.owner is None:
+            return None
+        controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
+        return self._covering(kind(controller, pod.requests)) if controller in self._by_controller else None
 
     def among(self, pods: Iterable[Pod]) -> list[tuple[Pod, PodKind]]:
         """Return the pods of the plan's controllers, each with the `PodKind` that it counts as."""
-        return [(pod, self._covering(own)) for pod, own in kinds_among(pods, self._by_controller)]
+        # Names are compared first, which skips most pods quickly.
+        names = {controller.name for controller in self._by_controller}
+        likely = [pod for pod in pods if pod.owner is not None and pod.owner.name in names]
+        return [(pod, of) for pod in likely if (of := self.of(pod)) is not None]
 
     def _covering(self, own: PodKind) -> PodKind:
         covering = self._by_controller[own.controller]
@@ -372,9 +359,8 @@ def node_reservations(
     pods: Mapping[str, Pod],
     *,
     leaving: frozenset[str],
-    nominated: Iterable[Pod] = (),
 ) -> NodeReservations:
-    """Return a node's reservations, given its bound pods by UID (`pods`) and its `nominated` pods.
+    """Return a node's reservations, given its bound pods by UID (`pods`).
 
     An unknown node has no capacity.
     """
@@ -384,7 +370,6 @@ def node_reservations(
     return NodeReservations(
         free=room - total(pod.requests for pod in staying.values()),
         promises=promises,
-        nominated=tuple(nominated),
     )
 
 

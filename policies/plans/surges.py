@@ -115,7 +115,7 @@ class _Order:
 
     def advance(self, tight: Collection[str | None]) -> tuple[PlanEntry, ...]:
         """Take the next step, or return the steps that need a surge and cannot have one."""
-        # A surge may take minutes or fail, so an evicted pod must not wait for one, unless that saves a gap.
+        # A surge may take minutes or fail, so an evicted pod must not wait for one, unless that avoids downtime.
         if blocking := [step for step in self.waiting if step.source in self._awaited]:
             if stuck := tuple(step for step in blocking if step.uid in self._surge_only):
                 return stuck

@@ -178,16 +178,15 @@ def left_by_itself(plan: Plan, step: PlanEntry, cluster: Cluster) -> bool:
     return counted is not None and counted.grown < 0
 
 
-def still_wanted(plan: Plan, cluster: Cluster, *, counted: Mapping[WorkloadRef, ControllerTally] | None = None) -> Plan:
+def still_wanted(plan: Plan, cluster: Cluster) -> Plan:
     """Return the plan without its lost pods and without the steps that only made room for them.
 
     A pod is lost if it was deleted, was scaled away or found room elsewhere. While no pod is lost, all steps are kept,
     since a step may clear a topology domain rather than a node. After a loss, a step is kept only if it helps to make
     room on the target node of a remaining pod. A node whose pods found room early is not cleared further. Relief, and
-    plans that place no pod, lose only the steps that made room for a pod that went elsewhere. `counted` is the result
-    of `tallies`, if the caller already has it.
+    plans that place no pod, lose only the steps that made room for a pod that went elsewhere.
     """
-    counted = tallies(plan, cluster) if counted is None else counted
+    counted = tallies(plan, cluster)
     return reduce_plan(plan, find_loss(plan, cluster, counted), counted)
 
 

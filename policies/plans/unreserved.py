@@ -75,7 +75,7 @@ def back_off_key(workload: WorkloadRef | None, uid: str) -> WorkloadOnNode:
 def left_out_of_turn(
     pending: Iterable[Pod], context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
 ) -> Iterator[tuple[str, Refusal]]:
-    """Yield by UID why pods that plans serve are not in this one. Held and unreserved pods never share a plan."""
+    """Yield by UID why pods that plans serve are not in this one. Reserved and unreserved pods share no plan."""
     policy = context.policy
     scope = scope_of_waiting(context)
     soon = _without_terminating(context) if context.unreserved else None

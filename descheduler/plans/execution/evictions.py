@@ -93,7 +93,6 @@ class PlanProgressMonitor:
     _seen: tuple[Cluster, Cluster | None, Progress] | None = None
 
     def __post_init__(self) -> None:
-        """Create the abort watcher."""
         self.plan = self.guard.plan
         self._abort_watcher = AbortWatcher(self.guard)
 
@@ -447,7 +446,7 @@ class DisruptionRunner:
 
     def _count(self, step: PlanEntry) -> None:
         self._watch.evicted_at[step.uid] = self._deps.clock.monotonic()
-        self._deps.metrics.evicted(step.action)
+        self._deps.metrics.disruptions.labels(step.action).inc()
 
     def _scaled_away(self, step: PlanEntry, cluster: Cluster) -> StopReason | None:
         if not left_by_itself(self._watch.plan, step, cluster):

@@ -70,8 +70,8 @@ class PlanExecutor:
         guard: PlanGuard,
         loaded: LoadedPolicy,
         *,
-        resting: Mapping[WorkloadOnNode, float] | None = None,
-        repair: Repair | None = None,
+        resting: Mapping[WorkloadOnNode, float],
+        repair: Repair | None,
     ) -> None:
         self._deps = guard.deps
         self._loaded = loaded

@@ -274,7 +274,7 @@ class GuardedEvictor:
 
     def _halted(self, pod: Pod) -> Refusal | None:
         deps = self.guard.deps
-        candidate = Candidate(pod=pod, node=pod.node or "", rule=rule_of(self.guard.plan), reason="")
+        candidate = Candidate(pod=pod, node=pod.node or "", rule=purpose_of(self.guard.plan.trigger).name, reason="")
         refusal = deps.controls.check(candidate, deps.policy().policy)
         if refusal is not None:
             self.stop_reason = StopReason(
@@ -295,7 +295,7 @@ class PlanEvictions:
     it: the surge's record is stored in `detached` under the pod's UID. `plan` shrinks when steps fail.
     """
 
-    def __init__(  # its collaborators
+    def __init__(
         self,
         deps: PlanDependencies,
         plan: Plan,
@@ -385,7 +385,7 @@ class PlanEvictions:
         return None
 
     def _revalidate(self, victim: Victim, *, record_list: RecordList, done: tuple[Victim, ...]) -> Victim | Refusal:  # noqa: ARG002  # the plan tracks its own evictions
-        """Revalidate the step against the current cluster and ledger."""
+        """Revalidate the step against the current cluster and records."""
         if self._guarded is not None:
             self._guarded.stop_reason = None  # clear the previous attempt's reason
         stop_reason = self._overtaken()
@@ -419,13 +419,3 @@ class PlanEvictions:
         if stop_reason is None:
             return None
         return Refusal(READABLE if stop_reason.passing else stop_reason.word, stop_reason.reason, Scope.CLUSTER)
-
-
-def victim_of(step: PlanEntry, pod: Pod, *, rule: str) -> Victim:
-    """Convert a plan entry to a `Victim` for `descheduler.evicting`."""
-    return Victim(candidate=replace(purpose_of(rule).candidate(step, pod), rule=rule), destination=step.target)
-
-
-def rule_of(plan: Plan) -> str:
-    """Return the rule name under which a plan's evictions appear in records, logs and metrics."""
-    return purpose_of(plan.trigger).name

@@ -13,7 +13,7 @@ from policies.values.workload_kinds import JOB
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.keeping")
-# The fence in the chart's components/plan-keeper names these two too.
+# The admission policy in the chart's components/plan-keeper names these two too.
 _IMAGE: Final = "registry.k8s.io/pause:3.10"  # a pod that cannot pull it repels all the same
 _LIVES_FOR: Final = 900
 _BOUND_WITHIN: Final = 5.0

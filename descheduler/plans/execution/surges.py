@@ -32,7 +32,7 @@ class PlanSurges:
     """Advances a plan's unfinished surges concurrently.
 
     `evicted` is called with each step whose old pod was evicted. `failed` is called with each that was undone, and
-    returns why the whole plan must stop, if it must. By default, any failure stops the plan.
+    returns why the whole plan must stop, if it must.
     """
 
     def __init__(
@@ -40,7 +40,7 @@ class PlanSurges:
         guard: PlanGuard,
         *,
         evicted: Callable[[PlanEntry], None],
-        failed: Callable[[PlanEntry, Surge, StopReason], StopReason | None] = lambda _step, _surge, why: why,
+        failed: Callable[[PlanEntry, Surge, StopReason], StopReason | None],
     ) -> None:
         # Measurements decide whether a move begins, not whether it ends.
         self._guard = replace(guard, good_until=math.inf)
@@ -163,7 +163,7 @@ class PlanSurges:
             refusal := last_refusal(candidate, context) or purpose.check_room(plan, candidate.node, context)
         ) is not None:
             return refusal
-        if self._guard.is_indivisible:  # its other step counts on this surge, whose record `ledger` lacks
+        if self._guard.is_indivisible:  # its other step counts on this surge, whose record `record_list` lacks
             own = (record for record in self.open.values() if record.pod_uid == candidate.pod.uid)
             context = replace(context, records=(*context.records, *own))
         return check_awaited_room(plan, candidate.node, context, purpose)

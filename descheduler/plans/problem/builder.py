@@ -28,6 +28,7 @@ from descheduler.plans.problem.items import (
     Amounts,
     ProblemLayout,
     ResourceDemand,
+    ResourceRow,
     gangs,
     incomplete_gangs,
     replacement_amounts,
@@ -66,16 +67,6 @@ IN_USE: Final = " in use"  # ends the names of the resources that stand for meas
 _NOT_READY: Final = -1e12  # seconds; lower than any age, so that unready pods leave first
 
 
-@dataclass(frozen=True, slots=True)
-class _Row:
-    """One resource: each item's usage, and each site's capacity and free room, in Kubernetes' integer units."""
-
-    resource: str
-    uses: tuple[int, ...]
-    capacity: tuple[int, ...]
-    room: tuple[int, ...]
-
-
 def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
     """Return measured load as extra solver resources, so that a plan does not overload any node.
 
@@ -83,13 +74,7 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
     capacity - other load`. The limit applies only to nodes whose measurement is fresh and verified. A node that already
     exceeds the limit may keep its current pods.
     """
-    rows = tuple(_rows(layout, measured))
-    return Amounts(
-        resources=tuple(row.resource + IN_USE for row in rows),
-        requests=tuple(tuple(row.uses[at] for row in rows) for at in range(len(layout.pods))),
-        allocatable=tuple(tuple(row.capacity[site] for row in rows) for site in range(len(layout.rows.nodes))),
-        room=tuple(tuple(row.room[site] for row in rows) for site in range(len(layout.rows.nodes))),
-    )
+    return Amounts.of(tuple(_rows(layout, measured)), layout)
 
 
 def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, ...]:
@@ -101,7 +86,7 @@ def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, 
     )
 
 
-def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[_Row]:
+def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[ResourceRow]:
     for resource, signal in layout.context.policy.signals.resources.items():
         anchors = Anchors(signal.zero, signal.full)
         capacity = {node.name: _capacity(node, resource, anchors) for node in layout.rows.nodes}
@@ -122,7 +107,7 @@ def _row(
     loads: Mapping[str, float],
     layout: ProblemLayout,
     measured: LoadMeasurements,
-) -> _Row:
+) -> ResourceRow:
     uses = tuple(math.ceil(measured.use_of(pod, resource) * per_unit(resource)) for pod in layout.pods)
     present = dict.fromkeys(capacity, 0)
     for pod, use in zip(layout.pods, uses, strict=True):
@@ -137,7 +122,7 @@ def _row(
             continue
         others = max(0, math.ceil(loads[name] * full) - present[name])
         room.append(max(math.floor(share * full) - others, present[name]))
-    return _Row(resource, uses, tuple(capacity.values()), tuple(room))
+    return ResourceRow(resource + IN_USE, uses, tuple(capacity.values()), tuple(room))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -15,7 +15,7 @@ from descheduler.plans.problem.partition import PodsToJudge
 from descheduler.plans.problem.relief import for_relief
 from descheduler.plans.problem.shortlist import shortlisted_pods
 from descheduler.plans.problem.violations import build_for_violations
-from descheduler.solver.solution import Proof, Solution
+from descheduler.solver.solution import PROVEN, Solution
 from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import kept_room
@@ -125,19 +125,11 @@ class ComputedPlan:
         """Whether solving the same state again could not give anything better."""
         if self.solution is None:
             return self.built is not None
-        return self.solution.proof in {Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER}
+        return self.solution.proof in PROVEN
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class GivenMoves:
-    """Moves that need no solver: each pod's new node by UID, and the UIDs of the pods that may only surge."""
-
-    targets: Mapping[str, str]
-    surge_only: frozenset[str] = frozenset()
-
-
-def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
-    """Return the moves if the request has already decided them, or a result if they are outdated. Otherwise None."""
+def given_moves(question: SolveInput) -> EmptyNodes | ComputedPlan | None:
+    """Return the purpose if it has already decided its moves, or a result if they are outdated. Otherwise None."""
     purpose = question.purpose
     if not isinstance(purpose, EmptyNodes):
         return None
@@ -146,7 +138,7 @@ def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
             return ComputedPlan(
                 why_none=GONE, refusal=Refusal(GONE, f"a pod that moves to empty {purpose.node} is gone")
             )
-    return GivenMoves(targets=purpose.targets, surge_only=purpose.surge_only)
+    return purpose
 
 
 type Posed = BuiltProblem | ComputedPlan
@@ -254,7 +246,7 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
         built.context.cluster,
         SolveConditions(
             policy_hash=question.policy_hash,
-            hot={*question.relief, *closed, *built.context.view.left_out},
+            closed={*question.relief, *closed, *built.context.view.left_out},
             fixed={*built.fixed, *built.left_out},
             young=newly_ready(built.context.cluster, built.context.policy.eviction.min_pod_age),
             allowed=allowed | {"max": -1 if problem.max_disruptions is None else problem.max_disruptions},

@@ -21,7 +21,7 @@ from policies.eviction.checks import history, max_in_flight
 from policies.eviction.checks.checkpoints import evictions_left, moves_as_job, moves_with_siblings
 from policies.eviction.checks.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
 from policies.eviction.checks.surge import find_obstacle
-from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING, Intent
+from policies.eviction.verdict.intents import PLACE_PENDING, Intent
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
 from policies.feasibility.occupancy import Mask, Occupancy, PodIndex, term_matches_pod
@@ -67,7 +67,7 @@ def eligibility(
     demand: ResourceDemand,
     *,
     within: Mapping[str, Sequence[Mask]] | None = None,
-    allowed: Callable[[Pod], Mask] | None = None,
+    allowed: Callable[[Pod], Mask],
     placing: Intent = PLACE_PENDING,
 ) -> Eligibility:
     """Return the nodes (sites) on which each pod (item) may be placed.
@@ -83,12 +83,11 @@ def eligibility(
     schedulable = schedulable_nodes(layout)
     numbers = []
     placed = allowed_nodes(placing, layout.forecast)
-    moved = allowed or allowed_nodes(MAKE_ROOM, layout.forecast)
     for at, pod in enumerate(layout.pods):
         if (tied := layout.partition.tied.get(pod.uid)) is not None:  # it has no choice, however busy its node is
             numbers.append(shelf.number(layout.rows.named([tied.node]) if tied.node else schedulable(pod)))
             continue
-        mask = schedulable(pod) & (placed(pod) if pod.node is None else moved(pod))
+        mask = schedulable(pod) & (placed(pod) if pod.node is None else allowed(pod))
         for closed in demand.closed_to(at):
             mask = mask & ~closed
         if within:
@@ -358,18 +357,13 @@ def _counted(wish: _SpreadKey, crowd: PodIndex) -> tuple[Pod, ...]:
     return crowd.matching(term)
 
 
-def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
-    """Return the disruption budgets that follow from PDBs, workloads and the remaining eviction limits.
-
-    Budgets that no plan could exceed are left out. For example, if a plan may disrupt only one pod per workload, a
-    workload's minimum of Ready pods and its eviction limit need no budget: a check has already excluded the pods that
-    have no allowance left.
-    """
-    return all_budgets(layout)[0]
-
-
 def all_budgets(layout: ProblemLayout) -> tuple[tuple[Budget, ...], OutrightBudgets]:
-    """Return the problem's budgets, and those that a paced plan is checked against once its surges are known."""
+    """Return the problem's budgets, and those that a paced plan is checked against once its surges are known.
+
+    They follow from PDBs, workloads and the remaining eviction limits. Budgets that no plan could exceed are left out.
+    For example, if a plan may disrupt only one pod per workload, a workload's minimum of Ready pods and its eviction
+    limit need no budget: a safety check has already excluded the pods that have no allowance left.
+    """
     context = layout.context
     refs = layout.cluster.workload_of
     in_all = list[Budget]()
@@ -410,7 +404,7 @@ def _within_reach(found: Iterable[Budget], layout: ProblemLayout) -> tuple[Budge
 def most_disruptions(layout: ProblemLayout) -> int:
     """Return how many pods a plan may disrupt in total.
 
-    This is capped by `plan.maxDisruptions`, the cluster-wide limits and the free space in the ledger.
+    This is capped by `plan.maxDisruptions`, the cluster-wide limits and the room left for eviction records.
     """
     policy = layout.context.policy
     most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.kept_records)]

@@ -9,10 +9,9 @@ from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Final
+from typing import Final, NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from descheduler.plans.problem.partition import PodPartition
 from descheduler.solver.problem import Domains, Gang
@@ -37,8 +36,6 @@ What to do: Add nodes for the whole group.
 """
 
 _ALWAYS: Final = (CPU, MEMORY)
-
-type _Counts = NDArray[np.int64]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -184,6 +181,15 @@ def grouped[Key: Hashable](pairs: Iterable[tuple[Key, int]]) -> Mapping[Key, tup
     return {key: tuple(numbers) for key, numbers in groups.items()}
 
 
+class ResourceRow(NamedTuple):
+    """One resource: each item's usage, and each site's capacity and free room, in Kubernetes' integer units."""
+
+    resource: str
+    uses: Sequence[int]
+    capacity: Sequence[int]
+    room: Sequence[int]
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Amounts:
     """The requests of each pod and the capacity of each node, as integers in the order of `resources`.
@@ -195,6 +201,17 @@ class Amounts:
     requests: tuple[tuple[int, ...], ...]
     allocatable: tuple[tuple[int, ...], ...]
     room: tuple[tuple[int, ...], ...]
+
+    @staticmethod
+    def of(rows: Sequence[ResourceRow], layout: ProblemLayout) -> Amounts:
+        """Return the amounts of these resources."""
+        sites = range(len(layout.rows.nodes))
+        return Amounts(
+            resources=tuple(row.resource for row in rows),
+            requests=tuple(tuple(row.uses[at] for row in rows) for at in range(len(layout.pods))),
+            allocatable=tuple(tuple(row.capacity[site] for row in rows) for site in sites),
+            room=tuple(tuple(row.room[site] for row in rows) for site in sites),
+        )
 
     def plus(self, other: Amounts) -> Amounts:
         """Return these amounts with the resources of `other` appended."""
@@ -256,67 +273,24 @@ def replacement_amounts(layout: ProblemLayout) -> Amounts:
     )
 
 
-@dataclass(frozen=True, kw_only=True)
-class CsiAttachSlots:
-    """The volume attach slots of one CSI driver.
-
-    `needs` is the number of volumes per pod. `most` is each node's limit, and `left` is the number of slots that are
-    not used by fixed pods.
-    """
-
-    driver: str
-    needs: tuple[int, ...]
-    most: _Counts
-    left: _Counts
-
-    @property
-    def capacity(self) -> list[int]:
-        """The maximum number of volumes that can be attached to each node."""
-        return self._bound(self.most)
-
-    @property
-    def room(self) -> list[int]:
-        """The attach slots that each site has left for items."""
-        return self._bound(self.left)
-
-    def _bound(self, counts: _Counts) -> list[int]:
-        bound: list[int] = np.where(self.most < UNLIMITED, counts, sum(self.needs)).tolist()
-        return bound
-
-
-def attach_slots(layout: ProblemLayout) -> Mapping[str, CsiAttachSlots]:
-    """Return the attach slots of each CSI driver that has a limit and that some item needs."""
-    needs = [Counter(volume.driver for volume in attachments(pod, layout.cluster)) for pod in layout.pods]
-    return {slots.driver: slots for slots in _limited(layout, needs)}
-
-
 def attachment_amounts(layout: ProblemLayout) -> Amounts:
     """Return the attach slots of each CSI driver that has a limit on some node, as a resource.
 
     A volume shared by several items counts once for each, which can only overestimate. A node without a limit gets
     enough room for all items.
     """
-    slots = attach_slots(layout)
-    rows = [(attach_slots.needs, attach_slots.capacity, attach_slots.room) for attach_slots in slots.values()]
-    return Amounts(
-        resources=tuple(f"attachments of {driver}" for driver in slots),
-        requests=tuple(tuple(needs[at] for needs, _, _ in rows) for at in range(len(layout.pods))),
-        allocatable=tuple(tuple(most[site] for _, most, _ in rows) for site in range(len(layout.rows.nodes))),
-        room=tuple(tuple(room[site] for _, _, room in rows) for site in range(len(layout.rows.nodes))),
-    )
-
-
-def _limited(layout: ProblemLayout, needs: Sequence[Counter[str]]) -> Iterator[CsiAttachSlots]:
+    needs = [Counter(volume.driver for volume in attachments(pod, layout.cluster)) for pod in layout.pods]
+    rows = []
     for driver in sorted({name for need in needs for name in need}):
         most = node_attach_limits(layout.rows.nodes, driver, layout.cluster)
-        if not (most < UNLIMITED).any():
+        limited = most < UNLIMITED
+        if not limited.any():
             continue
-        yield CsiAttachSlots(
-            driver=driver,
-            needs=tuple(need[driver] for need in needs),
-            most=most,
-            left=layout.ground.attached.left(driver),
-        )
+        uses = [need[driver] for need in needs]
+        capacity = np.where(limited, most, sum(uses)).tolist()
+        room = np.where(limited, layout.ground.attached.left(driver), sum(uses)).tolist()
+        rows.append(ResourceRow(f"attachments of {driver}", uses, capacity, room))
+    return Amounts.of(rows, layout)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -346,7 +320,7 @@ class ResourceDemand:
                 crowded.setdefault(at, []).append(site)
         return ResourceDemand(
             amounts=replace(amounts, room=tuple(map(tuple, room))),
-            crowded={at: _mask(sites, len(room)) for at, sites in crowded.items()},
+            crowded={at: np.isin(np.arange(len(room)), sites) for at, sites in crowded.items()},
         )
 
     def closed_to(self, item: int) -> Iterator[Mask]:
@@ -363,9 +337,3 @@ def _present(amounts: Amounts, layout: ProblemLayout) -> list[list[int]]:
             for at, amount in enumerate(requests):
                 taken[at] += amount
     return present
-
-
-def _mask(sites: Sequence[int], count: int) -> Mask:
-    mask = np.zeros(count, np.bool_)
-    mask[sites] = True
-    return mask

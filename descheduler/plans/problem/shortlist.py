@@ -18,7 +18,7 @@ from policies.eviction.verdict.intents import PLACE_AFTER_MOVES
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.eviction.verdict.surge_or_evict import release_for_plan
 from policies.feasibility.node_filters import RESOURCES
-from policies.feasibility.occupancy import Amounts
+from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.feasibility.pod_filters import PREDICATES
 from policies.plans.node_bound_pods import tie_of, tied_node
 from policies.values.evictions import Candidate, Victim
@@ -109,14 +109,7 @@ class _Shortlist:
             yield tied_node(pod)
             return
         rows = np.flatnonzero(nodes_that_fit_if_empty(pod, self._occupancy) & self._allowed(pod))
-        barred = self._occupancy.rows.named(())
-        for closure in (
-            closure
-            for predicate in PREDICATES
-            if predicate is not RESOURCES
-            for closure in predicate.closures(pod, self._occupancy)
-        ):
-            barred |= closure.rows
+        barred = nodes_barred_to(pod, self._occupancy)
         if len(rows) and barred[rows].all():
             yield from islice(self._nodes_of_opponents(pod), _ASIDE)
         needs = np.array([[pod.requests[name]] for name in self._resources], np.int64)
@@ -159,6 +152,16 @@ class _Shortlist:
             answer = release_for_plan(candidate, self._context, resting=self._resting)
             self._released[pod.uid] = isinstance(answer, Victim)
         return self._released[pod.uid]
+
+
+def nodes_barred_to(pod: Pod, occupancy: Occupancy) -> Mask:
+    """Return the nodes on which a pod lacks more than room."""
+    barred = occupancy.rows.named(())
+    for predicate in PREDICATES:
+        if predicate is not RESOURCES:
+            for closure in predicate.closures(pod, occupancy):
+                barred |= closure.rows
+    return barred
 
 
 def _in_turn[Value](sources: Iterable[Iterable[Value]]) -> Iterator[Value]:

@@ -9,8 +9,7 @@ from dataclasses import replace
 import numpy as np
 
 from descheduler.plans.problem.builder import BuiltProblem
-from policies.feasibility.node_filters import RESOURCES
-from policies.feasibility.pod_filters import PREDICATES
+from descheduler.plans.problem.shortlist import nodes_barred_to
 from policies.plans.competing_pods import Contest, are_alike, queue_order
 from policies.values.pods import Pod
 
@@ -23,7 +22,8 @@ def without_contests(built: BuiltProblem, contests: Iterable[Contest]) -> BuiltP
     pending = [(at, pod) for at, pod in enumerate(built.pods) if pod.node is None]
     for contest in contests:
         rival = contest.rival
-        open_to_rival = _sites_open_to(contest.rival, built)
+        barred = nodes_barred_to(rival, built.context.new_occupancy())
+        open_to_rival = set(np.flatnonzero(~barred).tolist())
         for at, pod in pending:
             covers = not rival.requests.lacking(pod.requests)  # any room for this pod would do for the rival
             if pod.uid == contest.pod.uid or are_alike(pod, contest.pod):
@@ -44,15 +44,3 @@ def without_contests(built: BuiltProblem, contests: Iterable[Contest]) -> BuiltP
 
 def _is_behind(pod: Pod, rival: Pod) -> bool:
     return queue_order(rival) < queue_order(pod) and not are_alike(pod, rival)
-
-
-def _sites_open_to(pod: Pod, built: BuiltProblem) -> set[int]:
-    """Return the sites on which a pod lacks nothing but room."""
-    occupancy = built.context.new_occupancy()
-    closed = np.zeros(len(built.nodes), np.bool_)
-    for predicate in PREDICATES:
-        if predicate is RESOURCES:
-            continue
-        for closure in predicate.closures(pod, occupancy):
-            closed |= closure.rows
-    return set(np.flatnonzero(~closed).tolist())

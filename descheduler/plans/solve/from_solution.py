@@ -6,11 +6,12 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from descheduler.plans.problem.builder import BuiltProblem
+from descheduler.plans.problem.items import grouped
 from descheduler.solver import solution
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
 from descheduler.solver.problem import PodAffinity, Problem
-from descheduler.solver.solution import Assignment, Solution
+from descheduler.solver.solution import Assignment, Solution, disturbed, effective_node
 from policies.eviction.checks.checkpoints import job_of
 from policies.feasibility.replacement import Replacements
 from policies.model.plan import MOST_ENTRIES
@@ -50,15 +51,11 @@ def order_steps(problem: Problem, assignment: Assignment) -> StepOrder:
     affinity comes after the pods that it must run near.
     """
     places = tuple(enumerate(zip(problem.items, assignment, strict=True)))
-    leaving = [at for at, (item, node) in places if item.node is not None and _leaves(item.must_leave, item.node, node)]
+    leaving = [at for at, (item, node) in places if disturbed(item, node)]
     coming = [at for at, (item, node) in places if item.node is None and node is not None]
     ranks = _ranks(problem, assignment, {*leaving, *coming})
     by_need = sorted(coming, key=lambda at: (ranks[at], problem.items[at].tier, at))
     return StepOrder(_order_disruptions(problem, assignment, leaving, ranks), tuple(by_need))
-
-
-def _leaves(must_leave: bool, present: int, planned: int | None) -> bool:  # noqa: FBT001  # an item's own flag
-    return planned != present and not (must_leave and planned is None)
 
 
 def _order_disruptions(
@@ -144,16 +141,10 @@ class EntryReasons:
     @staticmethod
     def of(built: BuiltProblem, assignment: Assignment, order: StepOrder) -> EntryReasons:
         """Group a plan's steps by the nodes that pods arrive on and leave."""
-        coming: dict[int, list[int]] = {}
-        going: dict[int, list[int]] = {}
-        for at in (*order.placements, *order.disruptions):
-            source = built.problem.items[at].node
-            target = assignment[at]
-            if target is not None:
-                coming.setdefault(target, []).append(at)
-            if source is not None:
-                going.setdefault(source, []).append(at)
-        return EntryReasons(built=built, assignment=assignment, coming=_frozen(coming), going=_frozen(going))
+        steps = (*order.placements, *order.disruptions)
+        coming = grouped((site, at) for at in steps if (site := assignment[at]) is not None)
+        going = grouped((site, at) for at in steps if (site := built.problem.items[at].node) is not None)
+        return EntryReasons(built=built, assignment=assignment, coming=coming, going=going)
 
     def of_placement(self, at: int) -> str:
         """Return the reason for placing a pending pod on its target node."""
@@ -195,10 +186,6 @@ class EntryReasons:
         return ", ".join(names) + (f" and {more} more" if more else "")
 
 
-def _frozen(groups: Mapping[int, list[int]]) -> dict[int, tuple[int, ...]]:
-    return {site: tuple(items) for site, items in groups.items()}
-
-
 @dataclass(slots=True)
 class _Count:
     """The planned counts for one group of interchangeable pods. `sample` is a member, preferably an arriving pod."""
@@ -214,21 +201,15 @@ class _Count:
             self.wanted[node] += 1
 
 
-def quotas_and_headcounts(
-    built: BuiltProblem, assignment: Assignment, kinds: Iterable[PodKind]
-) -> tuple[tuple[Quota, ...], tuple[Headcount, ...]]:
-    """Return the quotas (pods per node) and headcounts (unplaced pods) for each `PodKind`, sorted by controller.
-
-    The counts include pods that stay where they are, so that the placements still outstanding equal the wanted pods
-    minus the bound pods. Terminating pods are not counted.
-    """
-    return count_pods(built.context.cluster, _places(built, assignment), kinds)
-
-
 def count_pods(
     cluster: Cluster, assigned: Iterable[tuple[Pod, str | None]], kinds: Iterable[PodKind]
 ) -> tuple[tuple[Quota, ...], tuple[Headcount, ...]]:
-    """Return what `quotas_and_headcounts` does, given pods as they would arrive, each with its node after the plan."""
+    """Return the quotas (pods per node) and headcounts (unplaced pods) for each `PodKind`, sorted by controller.
+
+    `assigned` has pods as they would arrive, each with its node after the plan. The counts include pods that stay where
+    they are, so that the placements still outstanding equal the wanted pods minus the bound pods. Terminating pods are
+    not counted.
+    """
     chosen = set(kinds)
     pairs = list(assigned)
     places = {pod.uid: node for pod, node in pairs}
@@ -265,7 +246,7 @@ def _on_arrival(pod: Pod, built: BuiltProblem) -> Pod:
 def _places(built: BuiltProblem, assignment: Assignment) -> Iterator[tuple[Pod, str | None]]:
     """Yield each pod with its node after the plan. A relief victim with no destination keeps its node."""
     for pod, item, site in zip(built.pods, built.problem.items, assignment, strict=True):
-        place = item.node if item.must_leave and site is None else site
+        place = effective_node(item, site)
         yield pod if place == item.node else _on_arrival(pod, built), None if place is None else built.nodes[place]
 
 
@@ -310,7 +291,7 @@ def to_plan(built: BuiltProblem, solution: Solution, template: Plan) -> Plan | R
 def _plan(built: BuiltProblem, assignment: Assignment, template: Plan) -> Plan:
     entries = noting_spread_losses([*_entries(built, assignment)], built.context)
     kinds = {reservations.kind(entry.controller, entry.requests) for entry in entries if entry.controller is not None}
-    quotas, headcounts = quotas_and_headcounts(built, assignment, kinds)
+    quotas, headcounts = count_pods(built.context.cluster, _places(built, assignment), kinds)
     return replace(
         template,
         entries=entries,

@@ -12,7 +12,7 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from descheduler.plans.problem.by_purpose import ComputedPlan, GivenMoves, SolveInput, given_moves
+from descheduler.plans.problem.by_purpose import ComputedPlan, SolveInput, given_moves
 from descheduler.plans.solve.preferred_targets import PAPER_SOLVERS
 from descheduler.plans.solve.replicas_apart import severity
 from descheduler.solver.solution import Stop, smaller
@@ -20,6 +20,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.plans.lifecycle import SolvedStates
+from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.relief_gain import RELIEF_GAIN, check_relief_pays
 from policies.plans.relief_spread import RELIEF_SPREAD, check_relief_spread
 from policies.plans.spread_losses import find_spread_losses, nodes_that_avoid, settled_occupancy
@@ -42,7 +43,7 @@ def solve_with_own_use(
 ) -> ComputedPlan:
     """Return a plan whose moves pass the verdict with their pods' own use, or why there is none."""
     pods = question.context.cluster.pods
-    if isinstance(given := given_moves(question), GivenMoves):
+    if isinstance(given := given_moves(question), EmptyNodes):
         return solve(
             replace(question, context=question.context.with_load(measure([pods[uid] for uid in given.targets])))
         )

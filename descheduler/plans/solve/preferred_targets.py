@@ -12,7 +12,7 @@ import numpy as np
 
 from descheduler.plans.problem.builder import BuiltProblem
 from descheduler.solver.checker.plan import check
-from descheduler.solver.problem import Problem
+from descheduler.solver.problem import Problem, constrained_pods
 from descheduler.solver.solution import Options, Solution
 from policies.eviction.forecast import forecast_of
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
@@ -50,7 +50,7 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
         if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):
             occupancy.leave(built.pods[at])
     spare = _spare_room(problem, solution)
-    entangled = _entangled(problem)
+    entangled = constrained_pods(problem)
     checks = _MOST_CHECKS
     accepts = np.array([site.accepts for site in problem.sites])
     awaited = occupancy.rows.named(map(tied_node, built.tied.values()))  # a pod that goes there may have to move again
@@ -115,14 +115,3 @@ def _spare_room(problem: Problem, solution: Solution) -> Amounts:
         for site in {item.node, target} - {None}:
             spare[site] -= item.requests
     return spare
-
-
-def _entangled(problem: Problem) -> set[int]:
-    """Return the items that take part in a hard constraint between pods."""
-    groups = (
-        *(conflict.members for conflict in problem.exclusives),
-        *(separation.carriers + separation.others for separation in problem.separations),
-        *(attraction.carriers + attraction.matching for attraction in problem.attractions),
-        *(spread.carriers + spread.counted for spread in problem.spreads),
-    )
-    return {at for group in groups for at in group}

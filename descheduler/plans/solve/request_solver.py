@@ -1,6 +1,6 @@
 """Computes the plan for one request. Nothing is stored or evicted here.
 
-1. `RequestSolver.first_plan` reads the cluster and the ledger into a question, a `SolveInput`.
+1. `RequestSolver.first_plan` reads the cluster and the eviction records into a question, a `SolveInput`.
 2. `PlanSolver.compute` builds the solver's problem from that question, and runs the solver.
 3. `solution_review.py` turns the solution into a plan, or narrows the problem for another solve.
 4. The time that is left goes into finding an equally good plan that keeps replicas apart and spares important pods.
@@ -38,7 +38,7 @@ from descheduler.plans.solve.second_solves import solve_in_stages
 from descheduler.plans.solve.solution_review import SolutionReview
 from descheduler.records.store import RecordList, on_one_clock
 from descheduler.solver.opening import options_of
-from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
+from descheduler.solver.solution import UNPROVEN, Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
@@ -56,7 +56,6 @@ MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building 
 REPAIR_SECONDS: Final = 0.25
 _TIE_SECONDS: Final = 2.0  # arbitrary; a pod waits meanwhile
 _FIRST_SHARE: Final = 2 / 3  # of the time that is left, for a solve that may have to be repeated
-_UNPROVEN: Final = {Proof.IMPROVED_PROVEN: Proof.IMPROVED, Proof.NOTHING_BETTER: Proof.NOTHING_FOUND}
 
 _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 
@@ -237,7 +236,7 @@ def _with_answer(computed: ComputedPlan, answer: Plan | Refusal, question: Solve
 
 def _without_proof(solution: Solution) -> Solution:
     """Drop the proof and the bounds, which hold only for a shortlist of nodes."""
-    return replace(solution, proof=_UNPROVEN.get(solution.proof, solution.proof), bounds=(), disruptions_bound=None)
+    return replace(solution, proof=UNPROVEN.get(solution.proof, solution.proof), bounds=(), disruptions_bound=None)
 
 
 def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
@@ -248,12 +247,12 @@ def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
     return tuple(entries.get((pod.uid, pod.node), site) for pod, site in today)
 
 
-def _hot_node_lost_pod(first: SolveInput, context: EvictionContext) -> bool:
-    """Return whether any pod has left a contended node, or begun terminating there, since the first solve."""
+def _overloaded_node_lost_pod(first: SolveInput, context: EvictionContext) -> bool:
+    """Return whether any pod has left an overloaded node, or begun terminating there, since the first solve."""
     before = first.context.cluster.pods
     now = context.cluster.pods
-    hot = {before[uid].node for uid in first.relief if uid in before}
-    running = (pod.uid for pod in before.values() if pod.node in hot and not (pod.ended or pod.terminating))
+    overloaded = {before[uid].node for uid in first.relief if uid in before}
+    running = (pod.uid for pod in before.values() if pod.node in overloaded and not (pod.ended or pod.terminating))
     return any(pod is None or pod.ended or pod.terminating for pod in map(now.get, running))
 
 
@@ -322,7 +321,6 @@ class PlannerState:
     recovery: PlanRecovery = field(init=False)
 
     def __post_init__(self) -> None:
-        """Start with no known plans."""
         self.recovery = PlanRecovery(self.deps)
 
     def learn(self, computed: ComputedPlan, *, again: bool = False) -> None:
@@ -410,7 +408,7 @@ class RequestSolver:
 
         Return its next revision, or None if there is none.
         """
-        if _hot_node_lost_pod(first, context):
+        if _overloaded_node_lost_pod(first, context):
             return None  # only the next cycle can tell whether the node still needs relief
         question = self._repair_question(first, plan, context)
         next_revision = replace(plan, revision=plan.revision + 1, conditions=())
@@ -451,11 +449,11 @@ class RequestSolver:
 
     def _compute(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
         """Solve, and let the queue know meanwhile which trigger is being solved for."""
-        self.queue.solving(self.request.trigger)
+        self.queue.computing = self.request.trigger
         try:
             return self._solve_with_measured_use(question, template, stop)
         finally:
-            self.queue.solving("")
+            self.queue.computing = ""
 
     def _solve_with_measured_use(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
         solve = partial(self.solver.compute, template=template, stop=stop)

@@ -6,7 +6,6 @@ tiers, and is used only if it completes.
 """
 
 import time
-from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final
@@ -14,11 +13,10 @@ from typing import Final
 from ortools.sat.python import cp_model
 
 from descheduler.solver import solution
-from descheduler.solver.baselines import default_scheduler, released
-from descheduler.solver.baselines.default_scheduler import SearchSpace
-from descheduler.solver.baselines.released import TimeBudget, invalid_solution
+from descheduler.solver.baselines.phases import BaselineRun, TimeBudget, invalid_solution, total_solve_time
+from descheduler.solver.baselines.search_space import SearchSpace
 from descheduler.solver.problem import Problem
-from descheduler.solver.solution import Assignment, Options, ProgressPoint, Solution, SolverReport, Stop, doing_nothing
+from descheduler.solver.solution import Assignment, Options, Solution, Stop, doing_nothing
 
 _LEAST: Final = cp_model.INT_MIN
 _MOST: Final = cp_model.INT_MAX
@@ -56,11 +54,11 @@ class PodModel:
         self.cp = cp_model.CpModel()
         self._problem = problem
         self._ground = ground
-        self._x = [{node: self.cp.new_bool_var("") for node in nodes} for nodes in ground.reach]
+        self.x = [{node: self.cp.new_bool_var("") for node in nodes} for nodes in ground.reach]
         self._out = [self.cp.new_bool_var("") for _ in problem.items]
         self._turns: list[cp_model.IntVar] = []
         self._seated: list[int] = []
-        for places, out in zip(self._x, self._out, strict=True):
+        for places, out in zip(self.x, self._out, strict=True):
             self.cp.add_exactly_one(*places.values(), out)
         self._capacity()
         self._budgets()
@@ -71,7 +69,7 @@ class PodModel:
             for node in nodes:
                 here[node].append(index)
         for node, rooms in enumerate(self._ground.rooms):
-            variables = [self._x[index][node] for index in here[node]]
+            variables = [self.x[index][node] for index in here[node]]
             for resource, room in enumerate(rooms):
                 amounts = [self._problem.items[index].requests[resource] for index in here[node]]
                 if sum(amounts) > room:
@@ -81,7 +79,7 @@ class PodModel:
     def _budgets(self) -> None:
         limits = [(set(budget.members), budget.allowed) for budget in self._problem.budgets]
         if self._problem.max_disruptions is not None:
-            limits.append((set(range(len(self._x))), self._problem.max_disruptions))
+            limits.append((set(range(len(self.x))), self._problem.max_disruptions))
         for members, allowed in limits:
             calm = tuple(self._calm(members))
             self.cp.add_linear_constraint(Metric(calm, len(calm)).expression(), _LEAST, max(0, allowed))
@@ -91,7 +89,7 @@ class PodModel:
         for index in sorted(members):
             home = self._ground.homes[index]
             if home is not None:
-                yield self._x[index][home], -1
+                yield self.x[index][home], -1
             elif self._problem.items[index].must_leave:
                 yield self._out[index], -1
 
@@ -114,7 +112,7 @@ class PodModel:
         for index in running:
             home = self._ground.homes[index]
             if home is not None:
-                terms += [(self._out[index], -1), (self._x[index][home], 1)]
+                terms += [(self._out[index], -1), (self.x[index][home], 1)]
         return Metric(tuple(terms), len(running))
 
     def lost(self, tiers: Iterable[int]) -> Metric:
@@ -174,7 +172,7 @@ class PodModel:
             self.cp.add_hint(x, value)
 
     def _values(self, plan: Assignment) -> Iterator[tuple[cp_model.IntVar, int]]:
-        for places, out, chosen in zip(self._x, self._out, plan, strict=True):
+        for places, out, chosen in zip(self.x, self._out, plan, strict=True):
             yield out, int(chosen is None)
             for node, x in places.items():
                 yield x, int(node == chosen)
@@ -183,10 +181,6 @@ class PodModel:
         """Evaluate a metric for a plan."""
         values = {x.index: value for x, value in self._values(plan)}
         return metric.constant + sum(weight * values[x.index] for x, weight in metric.terms)
-
-    def read(self, solver: cp_model.CpSolver) -> Assignment:
-        """Decode the solver's solution into a plan."""
-        return tuple(next((node for node, x in places.items() if solver.boolean_value(x)), None) for places in self._x)
 
 
 class RepairedSolver:
@@ -201,30 +195,15 @@ class RepairedSolver:
             return invalid
         run = _Run(problem, options, stop)
         plan = run.both_passes()
-        findings = SolverReport(
-            solver=self.name,
-            proven=run.proven,
-            path=tuple(run.path),
-            timings={"build": run.build, "solve": time.monotonic() - run.began - run.build, "search": run.spent},
-            counts=dict(run.counts),
-        )
-        return solution.conclude(problem, plan, options, findings)
+        return run.conclude(plan, solver=self.name, proven=run.proven)
 
 
-class _Run:
+class _Run(BaselineRun):
     """One run through the tiers, with a second pass if preemption could help."""
 
     def __init__(self, problem: Problem, options: Options, stop: Stop) -> None:
-        self.began = time.monotonic()
-        self.problem = problem
-        self.options = options
-        self.stop = stop
-        self.ground = default_scheduler.build_search_space(problem, ties=True)
-        self.counts: Counter[str] = Counter()
-        self.path: list[ProgressPoint] = []
+        super().__init__(problem, options, stop)
         self.proven = True
-        self.build = 0.0
-        self.spent = 0.0
 
     def both_passes(self) -> Assignment:
         """Return the second pass's plan if that pass completed and is better, otherwise the first pass's plan."""
@@ -238,7 +217,7 @@ class _Run:
     def _left(self) -> float:
         """Return the remaining time, in wall-clock or deterministic seconds."""
         used = time.monotonic() - self.began if self.options.deterministic is None else self.spent
-        return max(0.0, released.total_solve_time(self.options) - used)
+        return max(0.0, total_solve_time(self.options) - used)
 
     def _could_preempt(self, plan: Assignment) -> bool:
         """Whether an unplaced pod has a higher priority than some running pod."""
@@ -256,13 +235,14 @@ class _Run:
         model = PodModel(self.problem, self.ground)
         self.build += time.monotonic() - began
         left = self._left()
-        pace = _Pace(share=_ALPHA * left / max(1, 2 * self.problem.tiers), spare_time=TimeBudget((1 - _ALPHA) * left))
+        share = _ALPHA * left / max(1, 2 * self.problem.tiers)
+        spare_time = TimeBudget((1 - _ALPHA) * left)
         complete = True
         for tier in range(self.problem.tiers):
             self._rows_of_turn(model, tier, plan, preempting=preempting)
             for metric in (model.placed(tier), model.kept(tier)):
                 model.floor(metric, model.value(metric, plan))
-                found = self._phase(model, metric, plan, pace)
+                found = self._phase(model, metric, plan, share, spare_time)
                 complete = complete and found is not None
                 plan = found or plan
                 model.floor(metric, model.value(metric, plan))
@@ -284,26 +264,15 @@ class _Run:
             index for index, item in enumerate(self.problem.items) if item.tier >= first and model.running(index)
         )
 
-    def _phase(self, model: PodModel, metric: Metric, plan: Assignment, pace: _Pace) -> Assignment | None:
+    def _phase(
+        self, model: PodModel, metric: Metric, plan: Assignment, share: float, spare_time: TimeBudget
+    ) -> Assignment | None:
         model.hint(plan)
         model.cp.maximize(metric.expression())
-        found = released.solve_phase(
-            model.cp, pace.spare_time.offer(pace.share), self.options, self.stop, symmetry=False
-        )
-        pace.spare_time.pay(pace.share, found.used)
-        self.spent += found.used
-        self.counts[found.status.name] += 1
+        found = self.solve_phase(model.cp, share, spare_time, symmetry=False)
         self.proven = self.proven and found.optimal
         if not found.solved:
             return None
-        reached = model.read(found.solver)
-        self.path.append(solution.point(self.problem, reached, at=time.monotonic() - self.began))
+        reached = found.assignment(model.x)
+        self.note(reached)
         return reached
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class _Pace:
-    """Each phase's share of the time, and the spare time that it may also use."""
-
-    share: float
-    spare_time: TimeBudget

@@ -85,9 +85,9 @@ def check_eligibility(judged: ResolvedAssignment) -> Iterator[Violation]:
 
 
 def _closed(judged: ResolvedAssignment, index: int, allowed: str) -> Violation:
-    place = judged.places[index]
-    seen = "no node" if place is None else judged.site(place)
-    return Violation(rule=ViolationKind.ELIGIBILITY, where=judged.pod(index), seen=seen, allowed=allowed)
+    return Violation(
+        rule=ViolationKind.ELIGIBILITY, where=judged.pod(index), seen=_site(judged, index), allowed=allowed
+    )
 
 
 def check_host_ports(judged: ResolvedAssignment) -> Iterator[Violation]:

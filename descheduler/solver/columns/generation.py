@@ -12,9 +12,8 @@ from typing import Final
 import numpy as np
 from ortools.linear_solver import pywraplp
 
-from descheduler.solver.arrays import NOWHERE, Ints
+from descheduler.solver.arrays import NOWHERE, Ints, Reals
 from descheduler.solver.columns.pricing import (
-    Floats,
     Knapsacks,
     PricedColumns,
     PricingEffort,
@@ -69,9 +68,9 @@ class MasterSolution:
     """
 
     cost: float
-    prices: Floats
-    nodes: Floats
-    missing: Floats
+    prices: Reals
+    nodes: Reals
+    missing: Reals
 
     @property
     def whole(self) -> bool:
@@ -127,7 +126,7 @@ class MasterProblem:
             self._limit[kind] *= _RAISE
             self._objective.SetCoefficient(self._artificial[kind], float(self._limit[kind]))
 
-    def worth(self, prices: Floats) -> Floats:
+    def worth(self, prices: Reals) -> Reals:
         """Return the value of each node's best known column at these prices."""
         loads = self._loads
         best = np.empty(loads.nodes)
@@ -163,9 +162,9 @@ class LagrangianBound:
     """
 
     cost: float
-    prices: Floats
-    worth: Floats
-    tops: Floats
+    prices: Reals
+    worth: Reals
+    tops: Reals
 
 
 class ColumnGenerator:
@@ -203,12 +202,12 @@ class ColumnGenerator:
         self._level = min(self._level, _AGAIN)
         return not mix.whole
 
-    def _smoothed(self, mix: MasterSolution) -> Floats:
+    def _smoothed(self, mix: MasterSolution) -> Reals:
         if self.best is None:
             return mix.prices
         return np.asarray(_SMOOTH * self.best.prices + (1 - _SMOOTH) * mix.prices)
 
-    def _round(self, prices: Floats, mix: MasterSolution, *, over: Callable[[], bool]) -> bool:
+    def _round(self, prices: Reals, mix: MasterSolution, *, over: Callable[[], bool]) -> bool:
         """Price all nodes; return whether a column with negative reduced cost was added."""
         values = self._loads.values(prices)
         self._worth = multipliers(self._loads, values, self._worth)
@@ -219,7 +218,7 @@ class ColumnGenerator:
             self.best = LagrangianBound(cost=cost, prices=prices, worth=self._worth, tops=found.bound)
         return self._add(found, mix)
 
-    def _cost(self, prices: Floats, tops: Floats) -> float:
+    def _cost(self, prices: Reals, tops: Reals) -> float:
         """Return the Lagrangian bound: the total price of all pods minus each node's best net value."""
         allowance = self._allowance
         loads = self._loads

@@ -11,12 +11,9 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 import numpy as np
-import numpy.typing as npt
 
-from descheduler.solver.arrays import Bools, Ints
+from descheduler.solver.arrays import Bools, Ints, Reals
 from descheduler.solver.cpsat.variables import Subproblem
-
-Floats = npt.NDArray[np.float64]
 
 _MULTIPLIER_ROUNDS: Final = 6  # passes of coordinate descent; more gain little
 
@@ -41,19 +38,19 @@ class Knapsacks:
     most: Ints
     sizes: Ints
     room: Ints
-    share: Floats
-    left: Floats
-    scale: Floats
+    share: Reals
+    left: Reals
+    scale: Reals
     kind: Ints
     allowed: Bools
-    saved: Floats
+    saved: Reals
 
     @property
     def nodes(self) -> int:
         """The number of nodes."""
         return len(self.room)
 
-    def values(self, prices: Floats) -> Floats:
+    def values(self, prices: Reals) -> Reals:
         """Return each item's value on each node, given the price of a pod of each class."""
         return prices[self.kind][None, :] + self.saved
 
@@ -97,7 +94,7 @@ def build_knapsacks(frame: Subproblem) -> Knapsacks:
     )
 
 
-def multipliers(loads: Knapsacks, values: Floats, start: Floats) -> Floats:
+def multipliers(loads: Knapsacks, values: Reals, start: Reals) -> Reals:
     """Return Lagrange multipliers, by node and resource, that nearly minimise the knapsack bound.
 
     The bound is valid for any multipliers, so they need not be optimal.
@@ -109,7 +106,7 @@ def multipliers(loads: Knapsacks, values: Floats, start: Floats) -> Floats:
     return found
 
 
-def _best_multiplier(loads: Knapsacks, values: Floats, found: Floats, resource: int) -> Floats:
+def _best_multiplier(loads: Knapsacks, values: Reals, found: Reals, resource: int) -> Reals:
     """Return the best multiplier for one resource while the other multipliers stay fixed.
 
     This is the value per unit of the first item that no longer fits, when items are taken in order of that value.
@@ -144,8 +141,8 @@ class UndecidedItems:
     item: Ints
     is_open: Bools
     first: Bools
-    reduced: Floats
-    rest: Floats
+    reduced: Reals
+    rest: Reals
 
     @property
     def steps(self) -> int:
@@ -153,7 +150,7 @@ class UndecidedItems:
         return int(self.item.shape[1])
 
 
-def undecided_items(loads: Knapsacks, reduced: Floats, gap: Floats) -> UndecidedItems:
+def undecided_items(loads: Knapsacks, reduced: Reals, gap: Reals) -> UndecidedItems:
     """Return the knapsack items to branch on: those whose reduced value is within `gap` of zero.
 
     Every other item is either always taken or never taken.
@@ -203,9 +200,9 @@ class PricedColumns:
     """
 
     node: Ints
-    value: Floats
+    value: Reals
     counts: Ints
-    bound: Floats
+    bound: Reals
     complete: Bools
 
     def some(self, which: Ints) -> PricedColumns:
@@ -226,9 +223,9 @@ class PricingProblem:
     `values` is indexed by node and item. `worth` holds the multipliers for the bound, by node and resource.
     """
 
-    values: Floats
-    worth: Floats
-    floor: Floats
+    values: Reals
+    worth: Reals
+    floor: Reals
 
 
 def price_columns(
@@ -267,7 +264,7 @@ class _PartialColumns:
     """
 
     def __init__(
-        self, loads: Knapsacks, items: UndecidedItems, worth: Floats, gap: Floats, columns_per_node: int
+        self, loads: Knapsacks, items: UndecidedItems, worth: Reals, gap: Reals, columns_per_node: int
     ) -> None:
         self._loads = loads
         self._items = items
@@ -349,7 +346,7 @@ class _PartialColumns:
         self._record = self._record[which]
         self._taken = self._taken[which]
 
-    def contents(self, values: Floats) -> tuple[Ints, Floats]:
+    def contents(self, values: Reals) -> tuple[Ints, Reals]:
         """Return each column's value and its number of pods of each class."""
         loads = self._loads
         forced = self._items.forced

@@ -9,8 +9,8 @@ from typing import Final, NamedTuple
 
 import numpy as np
 
-from descheduler.solver.arrays import Bools, Ints
-from descheduler.solver.consolidation.cluster import Cluster, Reals
+from descheduler.solver.arrays import Bools, Ints, Reals
+from descheduler.solver.consolidation.cluster import Cluster
 from descheduler.solver.constraints.domains import IdentityMemo
 from descheduler.solver.problem import Domains
 

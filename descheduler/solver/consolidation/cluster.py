@@ -3,16 +3,14 @@
 import itertools
 from collections import Counter
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Final
 
 import numpy as np
-import numpy.typing as npt
 
-from descheduler.solver.arrays import Bools, Ints, tabulate
+from descheduler.solver.arrays import Bools, Ints, Reals, distinct_rows, tabulate
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin, Obstacle, ObstacleKind
 from descheduler.solver.limits import rank_within
 
-type Reals = npt.NDArray[np.float64]
 _SCARCITY: Final = 4  # a resource that is 84% as full as the fullest gets half its price
 _SEVERAL: Final = -1  # in place of the only node that a pod fits on, if it fits on several
 _NONE: Final = -2  # the same, if it fits on none
@@ -210,16 +208,3 @@ def _binding_resources(room: Reals, requests: Reals) -> Bools:
             binding &= (_implied(room, requests, by) > room).any(axis=1)
             binding[by] = True
     return binding
-
-
-def distinct_rows(rows: npt.NDArray[Any]) -> tuple[Ints, Ints]:
-    """Return a number for each row, shared by equal rows, and the first row of each number.
-
-    This is ten times faster than `np.unique` along an axis.
-    """
-    order = np.lexsort(rows.T)
-    starts = np.ones(len(rows), dtype=np.bool_)
-    starts[1:] = (rows[order[1:]] != rows[order[:-1]]).any(axis=1)
-    number = np.empty(len(rows), dtype=np.int64)
-    number[order] = starts.cumsum() - 1
-    return number, order[starts]

@@ -5,8 +5,8 @@ from typing import Final, NamedTuple
 
 import numpy as np
 
-from descheduler.solver.arrays import NOWHERE, Bools, Ints
-from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows
+from descheduler.solver.arrays import NOWHERE, Bools, Ints, Reals, distinct_rows
+from descheduler.solver.consolidation.cluster import Cluster
 from descheduler.solver.consolidation.ties import PodConstraints
 
 _NODE: Final = -1  # in the undo log, in place of a pod

@@ -12,10 +12,9 @@ from typing import Final
 import numpy as np
 from ortools.linear_solver import linear_solver_pb2, pywraplp
 
-from descheduler.solver.arrays import NOWHERE
+from descheduler.solver.arrays import NOWHERE, Reals
 from descheduler.solver.clock import SolveClock
 from descheduler.solver.consolidation.bounds import Knapsack
-from descheduler.solver.consolidation.cluster import Reals
 from descheduler.solver.consolidation.patterns import Pattern, Sizes
 from descheduler.solver.consolidation.placing import Placer
 

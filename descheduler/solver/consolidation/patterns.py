@@ -10,8 +10,8 @@ from typing import Final, NamedTuple
 
 import numpy as np
 
-from descheduler.solver.arrays import Bools, Ints
-from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows, usable_amounts
+from descheduler.solver.arrays import Bools, Ints, Reals, distinct_rows
+from descheduler.solver.consolidation.cluster import Cluster, usable_amounts
 
 _EXACT_SIZES: Final = 64  # the most sizes that are kept apart
 _MERGED_SIZES: Final = 40  # the most sizes after merging

@@ -10,9 +10,9 @@ from typing import Final
 
 import numpy as np
 
-from descheduler.solver.arrays import NOWHERE, Bools, Ints
+from descheduler.solver.arrays import NOWHERE, Bools, Ints, Reals
 from descheduler.solver.clock import SolveClock
-from descheduler.solver.consolidation.cluster import Reals, covers
+from descheduler.solver.consolidation.cluster import covers
 from descheduler.solver.consolidation.packing import Packing
 
 _BEST_FIT: Final = 0.2  # how much a tight fit counts against keeping a node's resources in proportion

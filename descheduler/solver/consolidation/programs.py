@@ -6,10 +6,9 @@ from typing import Final
 import numpy as np
 from ortools.linear_solver import linear_solver_pb2, pywraplp
 
-from descheduler.solver.arrays import Bools
+from descheduler.solver.arrays import Bools, Reals, distinct_rows
 from descheduler.solver.clock import SolveClock
 from descheduler.solver.consolidation.bounds import Choice, Knapsack
-from descheduler.solver.consolidation.cluster import Reals, distinct_rows
 from descheduler.solver.cpsat.variables import LEAST, MOST, ModelBuilder, Sum, Values
 from descheduler.solver.search import CpSatRunner, CpSatSettings, Status
 

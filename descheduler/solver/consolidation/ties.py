@@ -9,8 +9,15 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from descheduler.solver.arrays import Bools
-from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, IdentityMemo, Nodes, PodsPerDomain
-from descheduler.solver.problem import PodAffinity, PodAntiAffinity, Problem, Spread
+from descheduler.solver.constraints.domains import (
+    NO_DOMAIN,
+    DomainNodes,
+    IdentityMemo,
+    Nodes,
+    PodsPerDomain,
+    ports_as_anti_affinity,
+)
+from descheduler.solver.problem import PodAffinity, Problem, Spread
 
 
 class DomainChoice(NamedTuple):
@@ -258,12 +265,7 @@ class PodConstraints:
     def _build(self, problem: Problem, home: Sequence[int]) -> Iterator[PodConstraint]:
         regions = IdentityMemo(DomainNodes)
         sets = IdentityMemo[tuple[int, ...], frozenset[int]](frozenset)
-        nodes = tuple(range(len(problem.sites)))
-        ports = (
-            PodAntiAffinity(name=port.name, carriers=port.members, others=port.members, domains=nodes)
-            for port in problem.exclusives
-        )
-        for term in (*ports, *problem.separations):
+        for term in (*ports_as_anti_affinity(problem), *problem.separations):
             roles = (term.carriers,) if term.carriers == term.others else (term.carriers, term.others)
             yield _AntiAffinity(term.name, regions.of(term.domains), home, *roles)
         for affinity in problem.attractions:

@@ -15,7 +15,7 @@ import numpy as np
 from descheduler.solver.arrays import ProblemArrays
 from descheduler.solver.constraints.common import DomainSums, allow_arrivals_if, domain_sums, forbid_arrivals
 from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, Nodes, PodsPerDomain
-from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values
+from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values, sum_of
 from descheduler.solver.problem import PodAffinity
 
 
@@ -178,9 +178,7 @@ def _opens(
         for domain, region in own.items()
         if domain >= 0 and (region.coming or region.arrived)
     }
-    everywhere = Sum()
-    for total in bound.values():
-        everywhere = everywhere.plus(total)
+    everywhere = sum_of(bound.values())
     most = len(layout.frame.where)
     for opened in opens.values():
         everywhere = everywhere.plus(opened, most)

@@ -8,9 +8,9 @@ from descheduler.solver.constraints.affinity_order import independent_matches
 from descheduler.solver.constraints.anti_affinity import AntiAffinityTracker
 from descheduler.solver.constraints.budgets import BudgetTracker
 from descheduler.solver.constraints.common import ConstraintTracker
-from descheduler.solver.constraints.domains import DomainNodes, IdentityMemo
+from descheduler.solver.constraints.domains import DomainNodes, IdentityMemo, ports_as_anti_affinity
 from descheduler.solver.constraints.spread import MinimumDomains, SpreadTracker
-from descheduler.solver.problem import PodAntiAffinity, Problem
+from descheduler.solver.problem import Problem
 
 
 def build_trackers(problem: Problem, tables: ProblemArrays) -> dict[int, list[ConstraintTracker]]:
@@ -26,7 +26,7 @@ def build_trackers(problem: Problem, tables: ProblemArrays) -> dict[int, list[Co
     for budget in problem.budgets:
         if budget.allowed < sum(tables.home[member] >= 0 for member in budget.members):
             tie(budget.members, BudgetTracker(tables, budget.members, budget.allowed))
-    for anti_affinity in (*_ports(problem), *problem.separations):
+    for anti_affinity in (*ports_as_anti_affinity(problem), *problem.separations):
         made = AntiAffinityTracker(anti_affinity, tables, regions.of(anti_affinity.domains))
         tie((*anti_affinity.carriers, *anti_affinity.others), made)
     for affinity, settled in zip(problem.attractions, independent_matches(problem.attractions), strict=True):
@@ -36,10 +36,3 @@ def build_trackers(problem: Problem, tables: ProblemArrays) -> dict[int, list[Co
         even = SpreadTracker(spread, tables, regions.of(spread.domains), over.of(spread.least_over))
         tie((*spread.carriers, *spread.counted), even)
     return of
-
-
-def _ports(problem: Problem) -> Iterable[PodAntiAffinity]:
-    """Yield each host port as an anti-affinity with one domain per node."""
-    nodes = tuple(range(len(problem.sites)))
-    for port in problem.exclusives:
-        yield PodAntiAffinity(name=port.name, carriers=port.members, others=port.members, domains=nodes)

@@ -16,9 +16,7 @@ from descheduler.solver.constraints.domains import DomainNodes, Nodes
 from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values
 from descheduler.solver.problem import PodAntiAffinity
 
-CARRIER: Final = 0
-OTHER: Final = 1
-BOTH: Final = 2
+BOTH: Final = 2  # a role; 0 is that of a pod that only declares the term, and 1 of one that only matches it
 _COMERS: Final = 3  # offset in a domain's counters: all pods by role, then arrivals by role
 
 

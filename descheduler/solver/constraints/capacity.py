@@ -12,10 +12,8 @@ from descheduler.solver.cpsat.variables import LEAST, ModelBuilder, ModelVariabl
 _FINE: Final = 1_000_000
 
 
-def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) -> bool:
+def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) -> None:
     """Add a CP-SAT constraint for each node and resource that a plan could overfill.
-
-    Return whether any amount was rounded.
 
     Memory in bytes gives coefficients of 10^11, so each constraint is divided by the GCD of its coefficients. If that
     is not enough and `exact` is false, amounts are rounded to millionths of the largest node: requests up and room
@@ -28,7 +26,6 @@ def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) 
     bounds = np.searchsorted(frame.site[order], np.arange(len(frame.sites) + 1))
     put = np.array(layout.put, dtype=np.int64)
     units = np.maximum(1, tables.room.max(axis=0, initial=1) // _FINE)
-    rounded = False
     for site, node in enumerate(frame.sites.tolist()):
         cells = order[bounds[site] : bounds[site + 1]]
         asked = requests[frame.kind[cells]]
@@ -39,10 +36,8 @@ def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) 
                 continue
             row = _Row(amounts, room, int(units[resource]))
             coarse = not exact and row.coarse() and all(row.fits(used) for used in _uses(layout, cells[some]))
-            rounded |= coarse
             coefficients, most = row.rounded() if coarse else row.reduced()
             builder.row(put[cells[some]].tolist(), coefficients.tolist(), least=LEAST, most=most)
-    return rounded
 
 
 class _Row:

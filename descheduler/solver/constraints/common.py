@@ -6,9 +6,9 @@ from typing import Protocol
 
 import numpy as np
 
-from descheduler.solver.arrays import Ints
+from descheduler.solver.arrays import Bools, Ints
 from descheduler.solver.constraints.domains import Nodes
-from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values
+from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values, sum_of
 
 
 class ConstraintTracker(Protocol):
@@ -51,10 +51,7 @@ class DomainSums:
     @property
     def comers(self) -> Sum:
         """The number of pods that arrive in the domain."""
-        total = Sum(constant=self.arrived)
-        for arrival, _ in self.coming:
-            total = total.plus(arrival)
-        return total
+        return Sum(constant=self.arrived).plus(sum_of(arrival for arrival, _ in self.coming))
 
 
 def domain_sums(layout: ModelVariables, members: Iterable[int], domains: Sequence[int]) -> dict[int, DomainSums]:
@@ -89,7 +86,7 @@ def _add_cell(layout: ModelVariables, cell: int, region: DomainSums) -> None:
 
 def _add_victims(
     layout: ModelVariables,
-    wanted: np.ndarray[tuple[int], np.dtype[np.bool_]],
+    wanted: Bools,
     domains: Sequence[int],
     found: dict[int, DomainSums],
 ) -> None:

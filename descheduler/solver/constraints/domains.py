@@ -1,12 +1,12 @@
 """Topology domains: their nodes, and counts of pods by domain."""
 
-from collections.abc import Callable, Collection, Hashable
+from collections.abc import Callable, Collection, Hashable, Iterator
 from typing import Final
 
 import numpy as np
 
 from descheduler.solver.arrays import Bools, Ints
-from descheduler.solver.problem import Domains
+from descheduler.solver.problem import Domains, PodAntiAffinity, Problem
 
 type Nodes = Ints | Bools | slice
 """A set of nodes as a NumPy index: an array of indices, a boolean mask, or a slice for all nodes."""
@@ -77,3 +77,10 @@ class IdentityMemo[Key: Hashable, Made]:
                 self._equal[key] = self._make(key)
             self._same[id(key)] = key, self._equal[key]
         return self._same[id(key)][1]
+
+
+def ports_as_anti_affinity(problem: Problem) -> Iterator[PodAntiAffinity]:
+    """Yield each host port as an anti-affinity with one domain per node."""
+    nodes = tuple(range(len(problem.sites)))
+    for port in problem.exclusives:
+        yield PodAntiAffinity(name=port.name, carriers=port.members, others=port.members, domains=nodes)

@@ -20,7 +20,7 @@ class Model:
         self.builder = ModelBuilder()
         self.layout = add_variables(self.builder, frame)
         self._fates()
-        self.rounded = add_capacity(self.builder, self.layout, exact=exact)
+        add_capacity(self.builder, self.layout, exact=exact)
         for add in (add_budgets, add_host_ports, add_anti_affinity, add_affinity, add_spreads):
             add(self.builder, self.layout)
         self.unplaced = self._unplaced()
@@ -95,11 +95,3 @@ class Model:
             if stay >= 0:
                 totals[tier[kind]].add(stay, -weight[kind])
         return totals
-
-
-def total(sums: Sequence[Sum]) -> Sum:
-    """Add up several sums."""
-    result = Sum()
-    for addend in sums:
-        result = result.plus(addend)
-    return result

@@ -90,6 +90,14 @@ class Sum:
         return self.constant + sum(coefficient * values[variable] for variable, coefficient in terms)
 
 
+def sum_of(sums: Iterable[Sum]) -> Sum:
+    """Add up several sums."""
+    result = Sum()
+    for addend in sums:
+        result = result.plus(addend)
+    return result
+
+
 class ModelBuilder:
     """Writes a CP-SAT proto directly, and records how to derive auxiliary variables' values for hints.
 
@@ -188,10 +196,15 @@ class PreparedProblem:
 
     def present(self, keys: Ints) -> Ints:
         """Return the number of running pods for each (class, node) key."""
-        if not len(self._keys):
-            return np.zeros_like(keys)
-        at = np.minimum(np.searchsorted(self._keys, keys), len(self._keys) - 1)
-        return np.where(self._keys[at] == keys, self._counts[at], 0)
+        return _counts_of(keys, self._keys, self._counts)
+
+
+def _counts_of(wanted: Ints, keys: Ints, counts: Ints) -> Ints:
+    """Look up counts by their sorted `keys`. A key that is missing counts 0."""
+    if not len(keys):
+        return np.zeros_like(wanted)
+    at = np.minimum(np.searchsorted(keys, wanted), len(keys) - 1)
+    return np.where(keys[at] == wanted, counts[at], 0)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -349,10 +362,7 @@ class ModelVariables:
         placed = frame.pods[where[frame.pods] >= 0]
         keys, counts = np.unique(classes.keys(tables, where)[placed], return_counts=True)
         wanted = frame.kinds[frame.kind] * len(tables.room) + frame.nodes
-        if not len(keys):
-            return np.zeros(len(wanted), dtype=np.int64)
-        at = np.minimum(np.searchsorted(keys, wanted), len(keys) - 1)
-        return np.where(keys[at] == wanted, counts[at], 0)
+        return _counts_of(wanted, keys, counts)
 
 
 def add_variables(builder: ModelBuilder, frame: Subproblem) -> ModelVariables:

@@ -4,13 +4,11 @@ In a full cluster no node has room for an extra pod, but many can exchange one o
 Each step is chosen to free as much of the needed room as possible per disruption.
 """
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
 import numpy as np
-import numpy.typing as npt
 
-from descheduler.solver.arrays import NOWHERE, Bools, Ints
+from descheduler.solver.arrays import NOWHERE, Bools, Ints, Reals
 from descheduler.solver.heuristic.ejections import Movers
 from descheduler.solver.heuristic.state import DrainStep, WorkingPlan
 
@@ -27,8 +25,6 @@ _FREE_STEP = 0.25  # nominal cost of a step that adds no disruption
 _CLOSING = 10.0  # bonus that ranks a step that frees enough room above all others
 _TIDY = 1e-3  # tie-break in favour of the tightest fit on the other node
 
-Floats = npt.NDArray[np.float64]
-
 
 @dataclass(frozen=True, slots=True)
 class _Steps:
@@ -44,18 +40,13 @@ class _Steps:
     freed: Ints
 
 
-def _never() -> bool:
-    return False
-
-
-def drain(state: WorkingPlan, pod: int, candidates: Movers, *, price: int, over: Callable[[], bool] = _never) -> bool:
+def drain(state: WorkingPlan, pod: int, candidates: Movers, *, price: int) -> bool:
     """Place a pod on the node that is cheapest to drain, adding at most `price` in weighted disruptions."""
     best: tuple[int, list[tuple[int, int]]] | None = None
     if len(state.drain_steps) > _CACHED_STEPS:
         state.drain_steps.clear()
-    for node in _nearest(state, pod).tolist():
-        if over():
-            break
+    count = _OF_MANY if len(state.free) > _MANY else _NODES
+    for node in state.nearest(pod, state.eligible(pod))[:count].tolist():
         mark = state.mark()
         cost = _empty(state, pod, node, candidates, most=price if best is None else best[0] - 1)
         if cost is not None:
@@ -72,16 +63,7 @@ def drain(state: WorkingPlan, pod: int, candidates: Movers, *, price: int, over:
     return True
 
 
-def _nearest(state: WorkingPlan, pod: int) -> Ints:
-    """Return a pod's candidate nodes, starting with those where it comes closest to fitting."""
-    tables = state.tables
-    nodes: Ints = np.flatnonzero(tables.masks[tables.mask_of[pod]] & ~state.blocked(pod))
-    count = _OF_MANY if len(state.free) > _MANY else _NODES
-    lacking = (tables.requests[pod] - state.free[nodes]).T
-    return nodes[np.argsort(_share(state, np.maximum(lacking, 0)), kind="stable")][:count]
-
-
-def _share(state: WorkingPlan, amounts: Ints) -> Floats:
+def _share(state: WorkingPlan, amounts: Ints) -> Reals:
     """Return resource amounts as fractions of the largest node's capacity."""
     return np.asarray((amounts * state.tables.scale[:, None]).sum(axis=0))
 

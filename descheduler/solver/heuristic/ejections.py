@@ -8,7 +8,7 @@ from typing import Final
 
 import numpy as np
 
-from descheduler.solver.arrays import NOWHERE, Bools, Ints, PodClasses, covers
+from descheduler.solver.arrays import NOWHERE, Bools, Ints, PodClasses, covers, fit_matrix
 from descheduler.solver.heuristic.state import WorkingPlan
 
 _SINGLES: Final = 256  # single pods examined, cheapest first
@@ -52,7 +52,7 @@ def eject_one(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Mov
 def eject_two(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Movers) -> bool:
     """Place a pod by moving two pods of one node to other nodes."""
     near = np.zeros(len(state.free) + 1, dtype=np.bool_)  # the last entry is for `NOWHERE`
-    near[_roomiest(state, pod)] = True
+    near[state.nearest(pod, state.eligible(pod))[:_NODES]] = True
     index = _cheapest(state, candidates)
     index = index[near[state.where[index]]]
     index = index[_fits_elsewhere(state, classes, index)]
@@ -69,8 +69,7 @@ def eject_chain(state: WorkingPlan, classes: PodClasses, pod: int, candidates: M
     last = last[_fits_elsewhere(state, classes, last)]
     room = state.free[state.where[last]] + tables.requests[last]
     links = tables.masks[tables.mask_of[first]][:, state.where[last]]
-    for resource in range(room.shape[1]):
-        links &= tables.requests[first, resource][:, None] <= room[:, resource][None, :]
+    links &= fit_matrix(tables.requests[first], room)
     links &= state.where[first][:, None] != state.where[last][None, :]
     first_at, last_at = np.nonzero(links)
     cost = candidates.cost[first[first_at]] + candidates.cost[last[last_at]]
@@ -85,12 +84,8 @@ def _link(state: WorkingPlan, pod: int, first: int, last: int) -> bool:
     next_node = int(state.where[last])
     state.move(first, NOWHERE)
     state.move(last, NOWHERE)
-    if state.open_to(pod)[node]:
-        state.move(pod, node)
-        if state.open_to(first)[next_node]:
-            state.move(first, next_node)
-            if state.settle(last, next_node) and state.holds(mark):
-                return True
+    if state.move_if_open(pod, node) and state.move_if_open(first, next_node) and state.settle(last, next_node):
+        return state.keep_if_valid(mark)
     state.undo(mark)
     return False
 
@@ -104,7 +99,7 @@ def _cheapest(state: WorkingPlan, candidates: Movers) -> Ints:
 def _makes_room(state: WorkingPlan, pod: int, index: Ints) -> Ints:
     """Return the pods of `index` whose removal alone lets `pod` fit on a node it may use."""
     tables = state.tables
-    ours = tables.masks[tables.mask_of[pod]] & ~state.blocked(pod)
+    ours = state.eligible(pod)
     index = index[ours[state.where[index]]]
     enough: Ints = index[covers(state.free[state.where[index]] + tables.requests[index], tables.requests[pod])]
     return enough
@@ -120,8 +115,7 @@ def _fits_elsewhere(state: WorkingPlan, classes: PodClasses, index: Ints) -> Boo
     # In a full cluster, few nodes have room for even the smallest of these pods.
     nodes = np.flatnonzero(covers(state.free, asked.min(axis=0, initial=_PLENTY)))
     fits = tables.masks[tables.mask_of[samples]][:, nodes]
-    for resource in range(asked.shape[1]):
-        fits &= asked[:, resource][:, None] <= state.free[nodes, resource][None, :]
+    fits &= fit_matrix(asked, state.free[nodes])
     at = np.minimum(np.searchsorted(nodes, state.where[index]), max(len(nodes) - 1, 0))
     here = fits[of, at] & (nodes[at] == state.where[index]) if len(nodes) else np.zeros(len(index), dtype=np.bool_)
     elsewhere: Bools = fits.sum(axis=1)[of] > here
@@ -134,21 +128,10 @@ def _swap(state: WorkingPlan, pod: int, others: tuple[int, ...]) -> bool:
     node = int(state.where[others[0]])
     for other in others:
         state.move(other, NOWHERE)
-    if state.open_to(pod)[node]:
-        state.move(pod, node)
-        if all(state.settle(other, node) for other in reversed(others)) and state.holds(mark):
-            return True
+    if state.move_if_open(pod, node) and all(state.settle(other, node) for other in reversed(others)):
+        return state.keep_if_valid(mark)
     state.undo(mark)
     return False
-
-
-def _roomiest(state: WorkingPlan, pod: int) -> Ints:
-    """Return a pod's candidate nodes, starting with those where it comes closest to fitting."""
-    tables = state.tables
-    nodes = np.flatnonzero(tables.masks[tables.mask_of[pod]] & ~state.blocked(pod))
-    missing = np.maximum(tables.requests[pod] - state.free[nodes], 0) * tables.scale
-    roomiest: Ints = nodes[np.argsort(missing.sum(axis=1), kind="stable")][:_NODES]
-    return roomiest
 
 
 def _pairs(state: WorkingPlan, pod: int, index: Ints, candidates: Movers) -> list[tuple[int, int]]:

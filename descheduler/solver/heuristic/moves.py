@@ -10,7 +10,7 @@ from typing import Final
 
 import numpy as np
 
-from descheduler.solver.arrays import NOWHERE, Bools, Ints, PodClasses, ProblemArrays
+from descheduler.solver.arrays import NOWHERE, Bools, Ints, PodClasses, ProblemArrays, fit_matrix
 from descheduler.solver.heuristic.ejections import Movers
 from descheduler.solver.heuristic.state import WorkingPlan
 
@@ -123,10 +123,7 @@ class Insertions:
         state.move(pod, int(self.node[row]))
         for mover, to in steps:
             state.move(mover, to)
-        if state.holds(mark):
-            return True
-        state.undo(mark)
-        return False
+        return state.keep_if_valid(mark)
 
 
 @dataclass(frozen=True, slots=True)
@@ -213,14 +210,6 @@ def insertion_from_changes(
     return price_insertions(tables, where, pod, InsertionMoves(node, who, after))
 
 
-def fit_matrix(left: Ints, right: Ints) -> Bools:
-    """Return a matrix of which rows of `left` fit into which rows of `right` in every resource."""
-    enough: Bools = np.ones((len(left), len(right)), dtype=np.bool_)
-    for resource in range(left.shape[1]):
-        enough &= left[:, resource][:, None] <= right[:, resource][None, :]
-    return enough
-
-
 @dataclass(frozen=True, slots=True)
 class InsertionQuery:
     """The pod to place, the pods that may move for it, and the maximum total cost."""
@@ -246,7 +235,7 @@ def find_insertions(
 
 def _allowed(state: WorkingPlan, pod: int) -> Bools:
     tables = state.tables
-    allowed: Bools = tables.masks[tables.mask_of[pod]] & ~state.blocked(pod)
+    allowed = state.eligible(pod)
     if tables.origin[pod] >= 0:
         allowed[tables.origin[pod]] = True
     return allowed

@@ -37,11 +37,8 @@ def _nodes(state: WorkingPlan, pod: int) -> Ints:
     lower = np.flatnonzero((state.where >= 0) & (tables.tier > tables.tier[pod]))
     most = state.free.copy()
     np.add.at(most, state.where[lower], tables.requests[lower])
-    possible = tables.masks[tables.mask_of[pod]] & ~state.blocked(pod) & (most >= tables.requests[pod]).all(axis=1)
-    nodes = np.flatnonzero(possible)
-    missing = np.maximum(tables.requests[pod] - state.free[nodes], 0) * tables.scale
-    closest: Ints = nodes[np.argsort(missing.sum(axis=1), kind="stable")][:_PREEMPTION_NODES]
-    return closest
+    possible = state.eligible(pod) & (most >= tables.requests[pod]).all(axis=1)
+    return state.nearest(pod, possible)[:_PREEMPTION_NODES]
 
 
 def _victims(state: WorkingPlan, pod: int, node: int, most: int) -> tuple[tuple[int, int], tuple[int, ...]] | None:
@@ -55,8 +52,7 @@ def _victims(state: WorkingPlan, pod: int, node: int, most: int) -> tuple[tuple[
             return None
         help_ = (np.minimum(tables.requests[lower], missing) * tables.scale).sum(axis=1)
         # Among equally helpful victims prefer the lower priority, then the smaller pod.
-        size = (tables.requests[lower] * tables.scale).sum(axis=1)
-        best = int(np.lexsort((lower, size, -tables.tier[lower], -np.round(help_, 6)))[0])
+        best = int(np.lexsort((lower, state.size[lower], -tables.tier[lower], -np.round(help_, 6)))[0])
         chosen.append(int(lower[best]))
         missing = np.maximum(missing - tables.requests[lower[best]], 0)
         lower = np.delete(lower, best)
@@ -68,12 +64,10 @@ def _take(state: WorkingPlan, pod: int, victims: tuple[int, ...]) -> bool:
     node = int(state.where[victims[0]]) if victims else NOWHERE
     for victim in victims:
         state.move(victim, NOWHERE)
-    if victims and state.open_to(pod)[node]:
-        state.move(pod, node)
-        if state.holds(mark):
-            for victim in victims:
-                state.settle(victim)
-            return True
+    if victims and state.move_if_open(pod, node) and state.holds(mark):
+        for victim in victims:
+            state.settle(victim)
+        return True
     state.undo(mark)
     return False
 
@@ -127,21 +121,19 @@ def disrupted_weight(state: WorkingPlan) -> int:
     return int(tables.weight[tables.running & (state.where != tables.origin)].sum())
 
 
-def fill(
-    state: WorkingPlan, classes: PodClasses, options: Options, *, hopeless: Bools, after: Callable[[], bool]
-) -> None:
+def fill(state: WorkingPlan, rules: HeuristicContext, *, after: Callable[[], bool]) -> None:
     """Place as many pods as possible without evictions, by best fit or else by `make_room`.
 
     If a price limits the disruptions per pod, each tier is placed in rounds that allow more and more disruptions. This
     keeps expensive placements from using up the room that cheap placements need. `after` is called before each search
     and returns whether to continue.
     """
-    filler = _Filler(state, classes, frozen=options.order == "frozen")
+    filler = _Filler(state, rules)
     for tier in range(state.tables.tiers):
-        for budget in _budgets(options.price, len(state.where)):
+        for budget in _budgets(rules.options.price, len(state.where)):
             filler.begin(budget)
-            pods = waiting(state, hopeless | (state.tables.tier != tier))
-            for _, alike in itertools.groupby(pods, key=lambda pod: classes.of[pod]):
+            pods = waiting(state, rules.hopeless | (state.tables.tier != tier))
+            for _, alike in itertools.groupby(pods, key=lambda pod: rules.classes.of[pod]):
                 if not filler.place_alike(list(alike), after):
                     return
             if state.affordable(budget + 1) <= budget:
@@ -160,11 +152,10 @@ def _budgets(price: int | None, pods: int) -> Iterator[int]:
 class _Filler:
     """Places pods one by one, skipping classes that have failed since the plan last changed."""
 
-    def __init__(self, state: WorkingPlan, classes: PodClasses, *, frozen: bool) -> None:
+    def __init__(self, state: WorkingPlan, rules: HeuristicContext) -> None:
         self._state = state
-        self._classes = classes
+        self._rules = rules
         self._price = 0
-        self._frozen = frozen
         self._failed: set[int] = set()
 
     def begin(self, budget: int) -> None:
@@ -188,7 +179,7 @@ class _Filler:
 
     def place(self, pod: int) -> None:
         """Place a pod by the cheapest method that works."""
-        kind = int(self._classes.of[pod])
+        kind = int(self._rules.classes.of[pod])
         if kind in self._failed:
             return
         if self._state.settle(pod) or self._eject(pod):
@@ -197,11 +188,10 @@ class _Filler:
             self._failed.add(kind)
 
     def _eject(self, pod: int) -> bool:
-        candidates = movers(self._state, pod, frozen=self._frozen)
         # At a price of 0, only pods that are already disrupted may move.
         price = self._state.affordable(self._price)
-        candidates.allowed[candidates.cost > price] = False
-        return make_room(self._state, self._classes, pod, candidates, price=price)
+        candidates = self._rules.movers(self._state, pod, price)
+        return make_room(self._state, self._rules.classes, pod, candidates, price=price)
 
 
 def resume(state: WorkingPlan, start: Assignment, rules: HeuristicContext) -> None:
@@ -221,8 +211,7 @@ def resume(state: WorkingPlan, start: Assignment, rules: HeuristicContext) -> No
         for pod in pods:
             state.move(pod, NOWHERE)
         for pod in pods:
-            if state.open_to(pod)[targets[pod]]:
-                state.move(pod, targets[pod])
+            state.move_if_open(pod, targets[pod])
         displaced = [pod for pod in pods if tables.running[pod] and state.where[pod] < 0]
         valid = all(_place(state, pod) for pod in displaced) and state.holds(mark)
         gained = int((state.where >= 0).sum() - placed)
@@ -246,14 +235,13 @@ def _linked_steps(origin: Ints, targets: Mapping[int, int]) -> list[list[int]]:
     return [pods for _, pods in groups]
 
 
-def preempt(state: WorkingPlan, options: Options, *, hopeless: Bools, over: Callable[[], bool]) -> None:
+def preempt(state: WorkingPlan, rules: HeuristicContext) -> None:
     """Place as many pods as possible by evicting lower-priority pods."""
-    price = len(state.where) if options.price is None else options.price
-    for pod in waiting(state, hopeless):
-        if over():
+    for pod in waiting(state, rules.hopeless):
+        if state.over():
             return
-        if state.tables.tier[pod] < state.tables.tiers - 1 and price:
-            evict_few(state, pod, price)
+        if state.tables.tier[pod] < state.tables.tiers - 1 and rules.price:
+            evict_few(state, pod, rules.price)
 
 
 def waiting(state: WorkingPlan, hopeless: Bools) -> list[int]:
@@ -284,8 +272,7 @@ def _moved_pods(state: WorkingPlan) -> Ints:
     """Return the moved pods, highest weight first and then smallest first."""
     tables = state.tables
     index: Ints = np.flatnonzero(tables.running & (state.where >= 0) & (state.where != tables.origin))
-    size = (tables.requests[index] * tables.scale).sum(axis=1)
-    return index[np.lexsort((index, size, -tables.weight[index]))]
+    return index[np.lexsort((index, state.size[index], -tables.weight[index]))]
 
 
 def _return(state: WorkingPlan, pod: int) -> bool:
@@ -299,8 +286,7 @@ def _in_the_way(state: WorkingPlan, pod: int, home: int) -> list[int]:
     index = np.flatnonzero((state.where == home) & (tables.origin != home))
     enough = (state.free[home] + tables.requests[index] >= tables.requests[pod]).all(axis=1)
     index = index[enough]
-    size = (tables.requests[index] * tables.scale).sum(axis=1)
-    return [int(other) for other in index[np.lexsort((index, size))][:_NEWCOMERS]]
+    return [int(other) for other in index[np.lexsort((index, state.size[index]))][:_NEWCOMERS]]
 
 
 def _swap(state: WorkingPlan, pod: int, other: int) -> bool:
@@ -312,17 +298,14 @@ def _swap(state: WorkingPlan, pod: int, other: int) -> bool:
     home = int(state.tables.origin[pod])
     state.move(pod, NOWHERE)
     state.move(other, NOWHERE)
-    if state.open_to(pod)[home]:
-        state.move(pod, home)
-        if _place(state, other) and state.holds(mark):
-            return True
+    if state.move_if_open(pod, home) and _place(state, other):
+        return state.keep_if_valid(mark)
     state.undo(mark)
     return False
 
 
 def _place(state: WorkingPlan, pod: int) -> bool:
     home = int(state.tables.origin[pod])
-    if home >= 0 and state.open_to(pod)[home]:
-        state.move(pod, home)
+    if home >= 0 and state.move_if_open(pod, home):
         return True
     return state.settle(pod)

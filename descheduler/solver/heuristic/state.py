@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from descheduler.solver.arrays import NOWHERE, Bools, Ints, ProblemArrays, covers, shares
+from descheduler.solver.arrays import NOWHERE, Bools, Ints, ProblemArrays, covers, free_room, shares
 from descheduler.solver.constraints.common import ConstraintTracker
 
 
@@ -38,9 +38,7 @@ class WorkingPlan:
         self.tables = tables
         self.over = over  # whether the solve has ended; long searches on this plan poll it
         self.where: Ints = tables.origin.copy()
-        self.free: Ints = tables.room.copy()
-        placed = self.where >= 0
-        np.subtract.at(self.free, self.where[placed], tables.requests[placed])
+        self.free = free_room(tables, self.where)
         self.size = (tables.requests * tables.scale).sum(axis=1)
         self.by_size: Ints = np.argsort(self.size, kind="stable")
         # Requests with a row for each resource; the last column, which `NOWHERE` selects, is zero.
@@ -94,6 +92,13 @@ class WorkingPlan:
         changed = {pod for pod, _ in self._undo_log[mark:] if pod in self._ties}
         return all(tie.holds() for pod in changed for tie in self._ties[pod])
 
+    def keep_if_valid(self, mark: int) -> bool:
+        """Undo every change since the checkpoint `mark` unless the plan `holds`. Return whether it does."""
+        if self.holds(mark):
+            return True
+        self.undo(mark)
+        return False
+
     def adopt(self, where: Ints) -> None:
         """Switch to another plan, updating only the pods that differ, and clear the undo log."""
         for pod in np.flatnonzero(where != self.where).tolist():
@@ -113,6 +118,25 @@ class WorkingPlan:
         fits: Bools = mask & covers(self.free, tables.requests[pod])
         return fits & ~self.blocked(pod) if pod in self._ties else fits
 
+    def move_if_open(self, pod: int, node: int) -> bool:
+        """Put an unplaced pod on a node that is open to it, and return whether it is."""
+        if not self.open_to(pod)[node]:
+            return False
+        self.move(pod, node)
+        return True
+
+    def eligible(self, pod: int) -> Bools:
+        """Return a mask of the nodes that an unplaced pod may go to once there is room."""
+        nodes: Bools = self.tables.masks[self.tables.mask_of[pod]] & ~self.blocked(pod)
+        return nodes
+
+    def nearest(self, pod: int, among: Bools) -> Ints:
+        """Return the nodes of a mask, starting with those where a pod comes closest to fitting."""
+        nodes = np.flatnonzero(among)
+        missing = np.maximum(self.tables.requests[pod] - self.free[nodes], 0) * self.tables.scale
+        closest: Ints = nodes[np.argsort(missing.sum(axis=1), kind="stable")]
+        return closest
+
     def blocked(self, pod: int) -> Bools:
         """Return the nodes that constraints forbid to an unplaced pod; its original node is never forbidden."""
         blocked = np.zeros(len(self.free), dtype=np.bool_)
@@ -127,7 +151,7 @@ class WorkingPlan:
             blocked[self.tables.origin[pod]] = False
         return blocked
 
-    def best(self, pod: int, but: int = NOWHERE) -> int:
+    def _best(self, pod: int, but: int) -> int:
         """Return the fullest node on which an unplaced pod fits, or `NOWHERE`. The node `but` is excluded."""
         fits = self.open_to(pod)
         if but >= 0:
@@ -143,14 +167,11 @@ class WorkingPlan:
 
         The node `but` is excluded. On failure the plan is unchanged.
         """
-        if (place := self.best(pod, but)) < 0:
+        if (place := self._best(pod, but)) < 0:
             return False
         mark = self.mark()
         self.move(pod, place)
-        if self.holds(mark):
-            return True
-        self.undo(mark)
-        return False
+        return self.keep_if_valid(mark)
 
     def settle_alike(self, pods: Sequence[int]) -> int:
         """Place pods of one class in bulk and return how many were placed.
@@ -176,10 +197,8 @@ class WorkingPlan:
         mark = self.mark()
         home = int(self.tables.origin[pod])
         self.move(pod, NOWHERE)
-        if self.open_to(pod)[home]:
-            self.move(pod, home)
-            if self.holds(mark):
-                return True
+        if self.move_if_open(pod, home) and self.holds(mark):
+            return True
         self.undo(mark)
         return False
 

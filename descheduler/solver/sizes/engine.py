@@ -133,7 +133,7 @@ class SizeSearch:
         if price is not None and found.weight > held.weight + price * max(gained, 0):
             return False
         cheap = replace(rules.options, price=0 if price == 0 else 1)
-        fill(state, rules.classes, cheap, hopeless=rules.hopeless, after=lambda: not self._clock.over())
+        fill(state, replace(rules, options=cheap), after=lambda: not self._clock.over())
         return search.offer(state.where)
 
 
@@ -190,8 +190,7 @@ def _take_slot(state: WorkingPlan, pod: int, slots: Ints) -> bool:
     mark = state.mark()
     if usable[node]:
         state.move(pod, node)
-        if state.holds(mark):
+        if state.keep_if_valid(mark):
             slots[node] -= 1
             return True
-        state.undo(mark)
     return False

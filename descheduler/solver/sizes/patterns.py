@@ -13,12 +13,10 @@ from typing import Final, NamedTuple
 import numpy as np
 import numpy.typing as npt
 
-from descheduler.solver.arrays import NOWHERE, Bools, Ints, covers, shares
+from descheduler.solver.arrays import NOWHERE, Bools, Ints, Reals, covers, distinct_rows, free_room, shares
 from descheduler.solver.clock import SolveClock
 from descheduler.solver.limits import DisruptionLimits, rank_within
 from descheduler.solver.search import IncumbentSearch
-
-type Reals = npt.NDArray[np.float64]
 
 _MAX_SIZES: Final = 128  # pods of rarer sizes are left unchanged
 _MIN_PODS_PER_SIZE: Final = 4  # with fewer pods per size, slots are rarely useful to pods from other nodes
@@ -52,19 +50,6 @@ class SlotPrices:
     node: Reals
 
 
-def distinct_rows(rows: Ints) -> tuple[Ints, Ints]:
-    """Return the index of one copy of each distinct row, and the group number of every row.
-
-    This is several times faster than `np.unique`.
-    """
-    order = np.lexsort(rows.T)
-    first = np.ones(len(rows), dtype=np.bool_)
-    first[1:] = (rows[order[1:]] != rows[order[:-1]]).any(axis=1)
-    of = np.empty_like(order)
-    of[order] = first.cumsum() - 1
-    return order[first], of
-
-
 class SizedCluster:
     """The cluster grouped by pod size, for placing the `pending` pods.
 
@@ -77,7 +62,7 @@ class SizedCluster:
         tables = self.tables = search.prepared.tables
         self.classes = search.prepared.classes
         self.limits = limits
-        sample, of = distinct_rows(np.column_stack([tables.requests, tables.mask_of]))
+        of, sample = distinct_rows(np.column_stack([tables.requests, tables.mask_of]))
         pods = np.bincount(of[pending | movable], minlength=len(sample))
         needed = np.bincount(of[pending | (movable & (search.where != tables.origin))], minlength=len(sample)) > 0
         kept = np.lexsort((-pods, ~needed))[: min(_MAX_SIZES, np.count_nonzero(pods))]
@@ -89,9 +74,8 @@ class SizedCluster:
         self.eligible: Bools = tables.masks[tables.mask_of[sample[kept]]]
         self.pending: Ints = np.flatnonzero(pending & (self.size_of >= 0))
         self.supply: Ints = np.minimum(pods, np.bincount(of[pending], minlength=len(sample)) + limits.total)[kept]
-        self.free: Ints = tables.room.copy()
-        np.subtract.at(self.free, tables.origin[tables.running], tables.requests[tables.running])
-        self.admission = distinct_rows(np.packbits(self.eligible, axis=0).T.astype(np.int64))[1]
+        self.free = free_room(tables, tables.origin)
+        self.admission = distinct_rows(np.packbits(self.eligible, axis=0).T.astype(np.int64))[0]
         self.residents = self._residents(np.flatnonzero(movable & (self.size_of >= 0)))
         self.groups = self._groups()
         self.runner: Ints = self.classes.sample.copy()
@@ -175,7 +159,7 @@ class PatternPricer:
         self._group = np.concatenate([level.group for level in levels])
         free = np.concatenate([level.free for level in levels])
         node = nodes[self._group]
-        first, self._room_of = distinct_rows(np.column_stack([free, cluster.admission[node]]))
+        self._room_of, first = distinct_rows(np.column_stack([free, cluster.admission[node]]))
         self._rooms = np.asfortranarray(free[first])
         self._node = node[first]
         self._fitting: dict[int, Ints] = {}

@@ -12,10 +12,10 @@ from typing import Final, Literal, NamedTuple
 import numpy as np
 from ortools.linear_solver import linear_solver_pb2, pywraplp
 
-from descheduler.solver.arrays import Ints
+from descheduler.solver.arrays import Ints, Reals
 from descheduler.solver.clock import SolveClock
 from descheduler.solver.cpsat.variables import ModelBuilder, Sum
-from descheduler.solver.sizes.patterns import Pattern, Reals, SizedCluster, SlotPrices
+from descheduler.solver.sizes.patterns import Pattern, SizedCluster, SlotPrices
 
 MOVE_COST: Final = 2
 """The cost of one unit of weight. It is even, so that an odd pod value breaks ties in favour of placing the pod."""

@@ -63,10 +63,6 @@ class PlanPurpose:
         """Return the context with the limits, floor and cool-downs that apply to the plan's disruptions."""
         return under_plan(replace(context, purpose=self.name))
 
-    def reason_for(self, step: PlanEntry) -> str:
-        """Return the reason for a move that was decided without a solver."""
-        return f"leaves {step.source}, and fits on {step.target}"
-
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
         """Return a step as the safety checks see it, and as its eviction record describes it."""
         return Candidate(

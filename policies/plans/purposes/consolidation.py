@@ -64,7 +64,7 @@ class EmptyNodes(PlanPurpose):
         return under_consolidation(context)
 
     def reason_for(self, step: PlanEntry) -> str:
-        """Name the node that the step helps to empty."""
+        """Return the reason for a move, which names the node that it helps to empty."""
         node = self.node or step.source
         reason = f"empties {node}" if node == step.source else f"makes room on {step.source} to empty {node}"
         return f"{reason}, and fits on {step.target}"

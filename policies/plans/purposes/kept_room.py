@@ -60,30 +60,21 @@ class KeepRoomFree(PlanPurpose):
 
     def check_plan(self, plan: Plan, context: EvictionContext) -> Refusal | None:
         """Also refuse a plan that exceeds `plan.room`."""
-        return check_room_plan(plan, context)
+        if len(plan.entries) > (left := moves_left(context)):
+            moves = format_count(len(plan.entries), "move")
+            return Refusal(ROOM_LIMITS, f"the plan has {moves}, but plan.room currently allows {left}", Scope.CLUSTER)
+        for entry in plan.entries:
+            if entry.action is not PlanAction.MOVE:
+                return Refusal(ROOM_LIMITS, f"a keepRoom plan may only move pods, but would {entry.action} {entry}")
+            if moved_lately(context.cluster.pods[entry.uid], context):
+                return Refusal(ROOM_LIMITS, f"a pod of {entry.workload} was moved to {entry.source} in the last day")
+        return self.check_step(plan, context)
 
     def check_step(self, plan: Plan, context: EvictionContext) -> Refusal | None:
         """Refuse the remaining moves if they add no room, or delay a pending pod."""
-        return _room_still_wanted(plan, context)
-
-
-def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
-    """Refuse a `keepRoom` plan that exceeds `plan.room`, adds no room, or delays a pending pod."""
-    if len(plan.entries) > (left := moves_left(context)):
-        moves = format_count(len(plan.entries), "move")
-        return Refusal(ROOM_LIMITS, f"the plan has {moves}, but plan.room currently allows {left}", Scope.CLUSTER)
-    for entry in plan.entries:
-        if entry.action is not PlanAction.MOVE:
-            return Refusal(ROOM_LIMITS, f"a keepRoom plan may only move pods, but would {entry.action} {entry}")
-        if moved_lately(context.cluster.pods[entry.uid], context):
-            return Refusal(ROOM_LIMITS, f"a pod of {entry.workload} was moved to {entry.source} in the last day")
-    return _room_still_wanted(plan, context)
-
-
-def _room_still_wanted(plan: Plan, context: EvictionContext) -> Refusal | None:
-    evicted = {entry.workload for entry in plan.entries if not victim_is_running(entry, context.cluster)}
-    nodes = [name for entry in plan.entries for name in (entry.source, entry.target) if name]
-    return check_room_gain(plan, context, waiting=newly_unschedulable(context, besides=evicted, near=nodes))
+        evicted = {entry.workload for entry in plan.entries if not victim_is_running(entry, context.cluster)}
+        nodes = [name for entry in plan.entries for name in (entry.source, entry.target) if name]
+        return check_room_gain(plan, context, waiting=newly_unschedulable(context, besides=evicted, near=nodes))
 
 
 def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None = None) -> Refusal | None:

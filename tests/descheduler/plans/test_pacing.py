@@ -43,7 +43,7 @@ def test_at_most_one_plan_a_minute_is_observed():
 def test_a_hot_node_cancels_only_a_repeated_search(repeated):
     queue = PlanRequestQueue()
     queue.ask(PlanRequest(trigger=FAILURE, repeated=repeated))
-    queue.solving(queue.take(0, stop=Event()).trigger)
+    queue.computing = queue.take(0, stop=Event()).trigger
 
     queue.ask(PlanRequest(trigger=RELIEF))
 

@@ -19,7 +19,7 @@ from tests.raw import raw_node
 
 
 def stuck(**plan: Any) -> Site:
-    """Return a hot cluster none of whose other nodes takes anybody."""
+    """Return a cluster with an overloaded node, none of whose other nodes takes anybody."""
     site = hot()
     taints = {"spec": {"taints": [{"key": "case/full", "effect": "NoSchedule"}]}}
     site.server.put(*(raw_node(name, patch=taints) for name in ("n2", "n3")))

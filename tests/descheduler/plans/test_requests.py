@@ -76,7 +76,7 @@ def test_desk_is_busy_from_the_request_to_the_end_of_the_attempt() -> None:
     queue.ask(PlanRequest(trigger="periodic"))
     seen.append(queue.busy)
     queue.take(0, stop=STOP)
-    queue.solving("periodic")
+    queue.computing = "periodic"
     seen.append(queue.busy)
     assert queue.computing == "periodic"
 
@@ -246,7 +246,7 @@ def test_change_of_the_queue_cancels_the_solve_at_the_next_look(caplog: pytest.L
     scene = Scene(trigger="stable-queue", stableFor="8s")
     scene.waiting("web-0")
     assert scene.look(8.25) == "stable-queue"
-    scene.queue.solving("stable-queue")
+    scene.queue.computing = "stable-queue"
     scene.triggers.look()
     assert not scene.queue.is_set()
     assert not caplog.messages
@@ -262,7 +262,7 @@ def test_change_of_the_queue_does_not_touch_the_solve_of_another_trigger() -> No
     scene = Scene(trigger="stable-queue", stableFor="8s")
     scene.waiting("web-0")
     scene.triggers.look()
-    scene.queue.solving("relief")
+    scene.queue.computing = "relief"
 
     scene.waiting("web-1")
     scene.triggers.look()

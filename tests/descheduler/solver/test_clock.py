@@ -31,7 +31,7 @@ def start(*waiting, leaving=False, **options):
     pending = [make_item(f"waiting-{at}", requests=(cpu, 1, 1), node=None) for at, cpu in enumerate(waiting)]
     stop = threading.Event()
     problem = make_problem([*running, *pending], [make_site("a"), make_site("b")])
-    return SolveState(problem, Options(**options), stop, CpSatRunner(stop), None).search
+    return SolveState(problem, Options(**options), stop, CpSatRunner(stop)).search
 
 
 @pytest.mark.parametrize(

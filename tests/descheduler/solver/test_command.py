@@ -57,7 +57,7 @@ def test_program_sees_problem_and_options(tmp_path: Path) -> None:
         """,
     )
 
-    assert CommandSolver(command).ask(PROBLEM, PATIENT, threading.Event()).assignment == (0, 1)
+    assert CommandSolver(command).ask(PROBLEM, PATIENT, threading.Event())[0].assignment == (0, 1)
 
 
 def test_every_fault_of_a_malformed_answer_is_told(tmp_path: Path) -> None:

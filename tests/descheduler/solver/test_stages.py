@@ -1,7 +1,6 @@
-"""The pipeline: what it proves, what it costs, when it stops, and what it keeps when a model fails."""
+"""The pipeline: what it proves, what it costs, and when it stops."""
 
 import threading
-from pathlib import Path
 
 import pytest
 
@@ -118,9 +117,3 @@ def test_wall_clock_ends_a_solve(monkeypatch: pytest.MonkeyPatch) -> None:
     assert solution.assignment
     assert {search.deterministic for search in searches} == {False}
     assert clock.monotonic() <= 0.5
-
-
-def test_folder_is_not_needed(tmp_path: Path) -> None:
-    BayplanSolver(tmp_path).solve(fragments(3), Options(deterministic=0.5), threading.Event())
-
-    assert list(tmp_path.iterdir()) == []

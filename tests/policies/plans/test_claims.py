@@ -28,7 +28,6 @@ def test_another_pod_claims_its_requests_on_every_node_it_may_go_to() -> None:
     assert claims.on("n1")["cpu"] == claims.on("n2")["cpu"] == 300
     assert claims.own(pod.uid, "n1")["cpu"] == 300
     assert claims.own("uid-b", "n1") == claims.own(pod.uid, "n3") == claims.on("n3") == {}
-    assert claims.by_node() == {"n1": 1, "n2": 1}
 
 
 def test_asking_again_replaces_the_claim() -> None:
@@ -62,7 +61,7 @@ def test_a_claim_lasts_five_seconds() -> None:
 
     assert claims.expire(10.0 + LIVES_FOR - 0.001) == []
     assert [claim.uid for claim in claims.expire(10.0 + LIVES_FOR)] == ["uid-a"]
-    assert claims.by_node() == {"n1": 1}
+    assert claims.on("n1") == pending("b").requests.amounts
 
 
 @given(

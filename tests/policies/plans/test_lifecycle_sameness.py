@@ -77,7 +77,7 @@ OTHER: dict[str, Callable[[Cluster], Cluster]] = {
     "a PDB": lambda cluster: replace(cluster, pdbs=(PDB,)),
 }
 AROUND: dict[str, SolveConditions] = {
-    "hot": SolveConditions(hot=("n1",)),
+    "closed": SolveConditions(closed=("n1",)),
     "fixed": SolveConditions(fixed=("uid-web-0",)),
     "allowed": SolveConditions(allowed={"PDB": 1}),
     "allowed less": SolveConditions(allowed={"PDB": 0}),
@@ -100,8 +100,8 @@ def test_every_other_change_makes_another_state() -> None:
 
 
 def test_circumstances_have_no_order() -> None:
-    one = SolveConditions(hot=("a", "b"), fixed={"c", "d"}, allowed={"x": 1, "y": 2})
-    two = SolveConditions(hot=("b", "a"), fixed=("d", "c"), allowed={"y": 2, "x": 1})
+    one = SolveConditions(closed=("a", "b"), fixed={"c", "d"}, allowed={"x": 1, "y": 2})
+    two = SolveConditions(closed=("b", "a"), fixed=("d", "c"), allowed={"y": 2, "x": 1})
 
     assert of(the_paper(), one) == of(the_paper(), two)
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from policies.model.scope import Scope, Selector
-from policies.plans.purposes.kept_room import check_room_plan
+from policies.plans.purposes.registry import KEPT_ROOM
 from policies.values.cluster import Cluster
 from policies.values.plans import KEEP_ROOM
 from policies.values.pods import Phase
@@ -142,6 +142,6 @@ def test_plan_that_preempts_is_refused_once_an_ordinary_pod_has_that_priority() 
 def test_plan_for_room_may_only_move_pods() -> None:
     plan = make_plan(the_paper(), evict=["web-2"], trigger=KEEP_ROOM)
 
-    assert str(check_room_plan(plan, situation_of(the_paper()))) == (
+    assert str(KEPT_ROOM.check_plan(plan, situation_of(the_paper()))) == (
         "room-limits: a keepRoom plan may only move pods, but would evict default/web-2"
     )

@@ -14,8 +14,8 @@ from typing import Final
 
 from bench.placements import cases
 from bench.placements.datasets import Missing
+from bench.placements.default_scheduler import least_allocated
 from descheduler.solver import solution
-from descheduler.solver.baselines.default_scheduler import least_allocated
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import in_process
 from descheduler.solver.problem import Problem

@@ -1,4 +1,4 @@
-"""Rows over disruptions: PDBs, limits less what the ledger used, one pod a workload, the plan's own maximum."""
+"""Rows over disruptions: PDBs, limits less what the records used, one pod a workload, the plan's own maximum."""
 
 from typing import Any
 
@@ -145,7 +145,7 @@ def test_a_budget_that_allows_as_much_as_the_whole_plan_is_no_row() -> None:
     assert build(make_situation(make_cluster(NODES, pods), policy)).problem.budgets == ()
 
 
-def test_the_clusters_limit_and_the_ledgers_room_bound_the_whole_plan() -> None:
+def test_the_clusters_limit_and_the_room_for_records_bound_the_whole_plan() -> None:
     limits = (Limit(scope="cluster", max=5, window=600.0),)
     records = (elsewhere(1), elsewhere(2))
     few = make_policy(eviction={"limits": limits}, max_disruptions=2)

@@ -211,7 +211,7 @@ def test_a_failed_plan_for_room_delays_the_next_one_and_no_other(restart):
 def test_other_requests_go_first_and_cancel_a_solve_for_room():
     queue = PlanRequestQueue()
     queue.ask(PlanRequest(trigger=KEEP_ROOM))
-    queue.solving(KEEP_ROOM)
+    queue.computing = KEEP_ROOM
     queue.ask(PlanRequest(trigger="periodic"))
 
     assert queue.is_set()

@@ -1,4 +1,4 @@
-"""Relief: victims of an overloaded node that fit nowhere singly get a place by a plan, and never on a hot node."""
+"""Relief: victims of an overloaded node that fit nowhere singly get a place by a plan, and never on such a node."""
 
 import threading
 

@@ -37,7 +37,7 @@ RESTARTING = {"name": "main", "restartPolicyRules": [{"action": "RestartAllConta
 
 
 def search(cluster, **scheduler):
-    """Look for destinations of the first pod, whose node is hot."""
+    """Look for destinations of the first pod, whose node is overloaded."""
     pod = next(iter(cluster.pods.values()))
     policy = situations.make_policy().model_copy(update={"scheduler": Scheduler(**scheduler)})
     standings = situations.make_standings(**{name: 4.6 if name == pod.node else 1.0 for name in cluster.nodes})

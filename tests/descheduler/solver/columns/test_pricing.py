@@ -5,8 +5,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from descheduler.solver.arrays import Reals
 from descheduler.solver.columns.pricing import (
-    Floats,
     Knapsacks,
     PricedColumns,
     PricingEffort,
@@ -61,7 +61,7 @@ ALL = PricingEffort(100_000)
 PRICES = st.lists(st.floats(0, 4, allow_subnormal=False), min_size=6, max_size=6)
 
 
-def every_content(loads: Knapsacks, node: int, prices: Floats) -> dict[tuple[int, ...], float]:
+def every_content(loads: Knapsacks, node: int, prices: Reals) -> dict[tuple[int, ...], float]:
     """Return all contents of a node by counts of kinds, and what each is worth."""
     share = np.zeros((len(loads.size), loads.sizes.shape[1]), dtype=np.int64)
     share[loads.kind] = loads.sizes
@@ -72,7 +72,7 @@ def every_content(loads: Knapsacks, node: int, prices: Floats) -> dict[tuple[int
 
 
 def ask(
-    loads: Knapsacks, prices: Floats, floor: Floats, effort: PricingEffort = ALL, *, over: bool = False
+    loads: Knapsacks, prices: Reals, floor: Reals, effort: PricingEffort = ALL, *, over: bool = False
 ) -> PricedColumns:
     """Ask at the best multipliers."""
     values = loads.values(prices)

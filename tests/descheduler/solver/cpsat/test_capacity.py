@@ -13,17 +13,16 @@ from tests.descheduler.solver.builders import make_item, make_problem, make_site
 GIB = 2**30
 
 
-def rows(problem: Problem, *, exact: bool) -> tuple[list[tuple[list[int], int]], bool]:
-    """Return coefficients and limit of every capacity row, and whether any was rounded."""
+def rows(problem: Problem, *, exact: bool) -> list[tuple[list[int], int]]:
+    """Return coefficients and limit of every capacity row."""
     tables = tabulate(problem)
     cast = PreparedProblem(problem, tables, classify(problem, tables))
     model = Model(full_subproblem(cast, tables.origin), evict_for_count=False, exact=exact)
-    found = [
+    return [
         (list(row.linear.coeffs), row.linear.domain[1])
         for row in model.builder.model.proto.constraints
         if len(row.linear.coeffs) and row.linear.domain[0] == -(2**60) and min(row.linear.coeffs) > 0
     ]
-    return found, model.rounded
 
 
 def memory(*requests: int, room: int = 64 * GIB, home: int | None = None) -> Problem:
@@ -33,25 +32,22 @@ def memory(*requests: int, room: int = 64 * GIB, home: int | None = None) -> Pro
 
 
 def test_common_units_are_taken_out_exactly() -> None:
-    found, rounded = rows(memory(40 * GIB, 32 * GIB), exact=False)
+    found = rows(memory(40 * GIB, 32 * GIB), exact=False)
 
     assert found == [([4, 5], 8)]
-    assert not rounded
 
 
 def test_odd_bytes_are_rounded_up_and_room_down() -> None:
-    (row,), rounded = rows(memory(40 * GIB + 1, 32 * GIB + 1), exact=False)
+    (row,) = rows(memory(40 * GIB + 1, 32 * GIB + 1), exact=False)
 
-    assert rounded
     unit = 64 * GIB // 1_000_000
     assert sorted(row[0]) == [-(-(32 * GIB + 1) // unit), -(-(40 * GIB + 1) // unit)]
     assert row[1] == 64 * GIB // unit
 
 
 def test_odd_bytes_stay_where_asked_for() -> None:
-    (row,), rounded = rows(memory(40 * GIB + 1, 32 * GIB + 1), exact=True)
+    (row,) = rows(memory(40 * GIB + 1, 32 * GIB + 1), exact=True)
 
-    assert not rounded
     assert sorted(row[0]) == [32 * GIB + 1, 40 * GIB + 1]
 
 

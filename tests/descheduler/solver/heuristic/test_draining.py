@@ -24,7 +24,8 @@ def opened(problem: Problem) -> WorkingPlan:
 
 
 def drained(state: WorkingPlan, pod: int, *, price: int = 8, over: bool = False) -> bool:
-    return drain(state, pod, movers(state, pod, frozen=False), price=price, over=lambda: over)
+    state.over = lambda: over
+    return drain(state, pod, movers(state, pod, frozen=False), price=price)
 
 
 def places(state: WorkingPlan) -> Assignment:

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from descheduler.solver.arrays import NOWHERE, classify, hopeless, score, tabulate
+from descheduler.solver.arrays import NOWHERE, score, tabulate
 from descheduler.solver.checker.plan import check
 from descheduler.solver.constraints.all import build_trackers
 from descheduler.solver.heuristic.placing import fill, preempt, undo_unneeded_moves
@@ -16,6 +16,7 @@ from descheduler.solver.problem import HostPortConflict, Item, Problem
 from descheduler.solver.solution import Assignment, Options
 from tests.descheduler.solver import strategies
 from tests.descheduler.solver.builders import make_item, make_problem, make_site
+from tests.descheduler.solver.heuristic.opened import rules_of
 from tests.descheduler.solver.strategies import options, problems
 
 
@@ -24,10 +25,10 @@ def filled(problem: Problem, allowed: Options, *, evicting: bool = False, asked:
     tables = tabulate(problem)
     state = WorkingPlan(tables, build_trackers(problem, tables), problem.max_disruptions)
     answers = iter(asked)
-    lost = hopeless(tables)
-    fill(state, classify(problem, tables), allowed, hopeless=lost, after=lambda: next(answers, True))
+    rules = rules_of(problem, state, allowed)
+    fill(state, rules, after=lambda: next(answers, True))
     if evicting:
-        preempt(state, allowed, hopeless=lost, over=lambda: False)
+        preempt(state, rules)
     return tuple(None if place < 0 else place for place in state.where.tolist())
 
 

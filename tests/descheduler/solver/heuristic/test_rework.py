@@ -33,8 +33,8 @@ def filled(problem: Problem, options: Options) -> Assignment:
     """Return a first plan."""
     state = opened(problem)
     rules = rules_of(problem, state, options)
-    fill(state, rules.classes, options, hopeless=rules.hopeless, after=lambda: True)
-    preempt(state, options, hopeless=rules.hopeless, over=lambda: False)
+    fill(state, rules, after=lambda: True)
+    preempt(state, rules)
     return places(state)
 
 

@@ -36,7 +36,7 @@ def _sizes_need_not_repeat():
 
 def by_sizes(problem, options=OPTIONS, stop=None):
     stop = stop or threading.Event()
-    run = SolveState(problem, options, stop, CpSatRunner(stop), None)
+    run = SolveState(problem, options, stop, CpSatRunner(stop))
     SizeSearch(run.search, run.limits, run.standing(), run.rules).improve(run.clock.limit)
     found = run.answer("sizes")
     assert check(problem, found.assignment, options) == ()

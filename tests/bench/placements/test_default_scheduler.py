@@ -3,8 +3,8 @@
 import pytest
 from hypothesis import given
 
+from bench.placements.default_scheduler import least_allocated
 from descheduler.solver import solution
-from descheduler.solver.baselines.default_scheduler import least_allocated
 from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import PodAntiAffinity, Problem
