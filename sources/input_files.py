@@ -11,7 +11,7 @@ from typing import Any, Final
 import yaml
 from yaml.reader import ReaderError
 
-from sources.text_files import as_utf8
+from sources.text_files import as_utf8, describe_bad_byte
 from sources.yaml_values import build_documents
 
 LARGEST_DATA: Final = 2**30  # bytes of a snapshot, a recording or the like
@@ -22,8 +22,6 @@ _MOST_VALUES: Final = 20_000_000  # keys included; bounds the memory for YAML th
 _TOO_MANY: Final = f"the YAML exceeds the limit of {_MOST_VALUES:,} keys and values; save it as JSON"
 _CHUNK: Final = 2**20
 _GZIP: Final = b"\x1f\x8b"
-_ARCHIVES: Final = {b"\x28\xb5\x2f\xfd": "a zstd", b"PK\x03\x04": "a zip", b"\xfd7zXZ": "an xz", b"BZh91AY": "a bzip2"}
-_PARSER: Final = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # LibYAML is ten times faster, but optional
 _UNFINISHED: Final = ("while scanning a simple key", "while scanning a quoted scalar")
 
 
@@ -35,7 +33,7 @@ def read_input(path: Path, *, limit: int = LARGEST_DATA) -> bytes:
     """Return a file's content as UTF-8 without a byte order mark. A gzip file is unpacked.
 
     Raises:
-        InputError: the file cannot be read, is another kind of archive, or has more than `limit` bytes once unpacked.
+        InputError: the file cannot be read, is damaged, or has more than `limit` bytes once unpacked.
     """
     with reading_errors(), path.open("rb") as file:
         refuse_large_file(path, limit=limit)
@@ -44,11 +42,13 @@ def read_input(path: Path, *, limit: int = LARGEST_DATA) -> bytes:
 
 @contextmanager
 def reading_errors(kind: type[InputError] = InputError) -> Iterator[None]:
-    """Raise the errors of reading and unpacking as `kind`."""
+    """Raise the errors of reading, unpacking and decoding as `kind`."""
     try:
         yield
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise kind(f"the gzip file is damaged or incomplete: {error}") from error
+    except UnicodeDecodeError as error:
+        raise kind(f"the text is damaged or incomplete: {describe_bad_byte(error)}") from error
     except MemoryError:
         raise kind("there is not enough memory to read it") from None
     except OSError as error:
@@ -62,12 +62,8 @@ def refuse_large_file(path: Path, *, limit: int) -> None:
 
 
 def unpacked(file: io.BufferedReader) -> io.BufferedIOBase:
-    """Return a file's content as a stream, unpacked if it is gzip. Other compression is an `InputError`."""
-    beginning = file.peek()
-    for mark, name in _ARCHIVES.items():
-        if beginning.startswith(mark):
-            raise InputError(f"expected text or a gzip file, got {name} file; unpack it first")
-    return gzip.GzipFile(fileobj=file, mode="rb") if beginning.startswith(_GZIP) else file
+    """Return a file's content as a stream, unpacked if it is gzip."""
+    return gzip.GzipFile(fileobj=file, mode="rb") if file.peek().startswith(_GZIP) else file
 
 
 def read_rest(stream: io.BufferedIOBase, *, limit: int, head: bytes = b"") -> bytes:
@@ -101,7 +97,7 @@ def parse_foreign_yaml(content: str | bytes, *, appended: bool = False, repeated
     """
     encoded = content.encode(errors="replace") if isinstance(content, str) else content
     try:
-        events = _within_limits(iter(_PARSER(encoded).get_event, None))
+        events = _within_limits(iter(yaml.CSafeLoader(encoded).get_event, None))
         return [
             document
             for document in build_documents(events, appended=appended, repeated=repeated)

@@ -12,8 +12,9 @@ from typing import Final, Protocol
 
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.loading import LoadedPolicy, load
-from sources.input_files import InputError, read_input
+from sources.input_files import InputError, line_at, read_input
 from sources.runtime import Clock, SystemClock
+from sources.text_files import decode_text
 
 _LOG = logging.getLogger(__name__)
 POLL_EVERY: Final = 5.0  # seconds; the kubelet itself takes up to a minute to sync a changed ConfigMap
@@ -159,12 +160,10 @@ def _parse(content: bytes, path: Path) -> LoadedPolicy:
 
 def _decode(content: bytes, path: Path) -> str:
     try:
-        return content.decode()
+        return decode_text(content)
     except UnicodeDecodeError as cause:
-        line = content.count(b"\n", 0, cause.start) + 1
-        raise _unreadable(
-            path, f"byte {content[cause.start]:#x} is not UTF-8; expected YAML in UTF-8", line=line
-        ) from cause
+        message = f"byte {content[cause.start]:#x} is not UTF-8; expected YAML in UTF-8"
+        raise _unreadable(path, message, line=line_at(content, cause.start)) from cause
 
 
 def _unreadable(path: Path, message: str, *, line: int = 1) -> PolicyErrors:

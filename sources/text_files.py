@@ -1,31 +1,34 @@
-"""Read user-edited text files as UTF-8, converting those that start with a byte order mark (BOM).
+"""Turn the bytes of users' files into text. A byte order mark (BOM) tells UTF-16 and UTF-32 from UTF-8.
 
-A file without a BOM is left unchanged, and the caller reports the first invalid byte: guessing a code page could
-silently change names.
+No code page is guessed, because that could silently change names.
 """
 
-import codecs
+import json
 from pathlib import Path
 from typing import Final
 
-# The longer ones first: UTF-32's begins with UTF-16's.
-_BOMS: Final = (
-    (codecs.BOM_UTF32_LE, "utf-32-le"),
-    (codecs.BOM_UTF32_BE, "utf-32-be"),
-    (codecs.BOM_UTF16_LE, "utf-16-le"),
-    (codecs.BOM_UTF16_BE, "utf-16-be"),
-    (codecs.BOM_UTF8, "utf-8"),
-)
+_WITH_BOM: Final = frozenset({"utf-8-sig", "utf-16", "utf-32"})
 
 
-def read_utf8(path: Path, *, most: int = -1) -> bytes:
-    """Return a file's content as UTF-8 without a BOM, reading at most `most` bytes.
+def decode_text(content: bytes, *, errors: str = "strict") -> str:
+    """Return a file's text without its BOM. `errors` is as in `bytes.decode`."""
+    return content.decode(json.detect_encoding(content), errors)
+
+
+def as_utf8(content: bytes) -> bytes:
+    """Convert content that starts with a BOM to UTF-8 without one. Stray bytes are left for its reader to judge.
 
     Raises:
-        OSError: it cannot be read.
+        UnicodeDecodeError: UTF-16 or UTF-32 is damaged or cut off.
     """
-    with path.open("rb") as file:
-        return as_utf8(file.read(most))
+    if json.detect_encoding(content) not in _WITH_BOM:
+        return content
+    return decode_text(content, errors="surrogateescape").encode(errors="surrogateescape")
+
+
+def describe_bad_byte(error: UnicodeDecodeError) -> str:
+    """Say which byte is not text, and in which encoding."""
+    return f"byte {error.object[error.start]:#04x} at offset {error.start} is not {error.encoding.upper()}"
 
 
 def read_secret(path: Path) -> str:
@@ -36,7 +39,7 @@ def read_secret(path: Path) -> str:
         ValueError: it has no valid secret; the message never quotes the content.
     """
     try:
-        secret = read_utf8(path).decode().strip()
+        secret = decode_text(path.read_bytes()).strip()
     except UnicodeDecodeError:  # its message would reveal a byte of the secret
         raise ValueError(f"the credentials in {path} are not UTF-8 text") from None
     if not secret:
@@ -54,17 +57,6 @@ def read_token(path: Path) -> str:
     return token
 
 
-def as_utf8(content: bytes) -> bytes:
-    """Convert content that starts with a BOM to UTF-8 without one. Other content is returned unchanged."""
-    for mark, encoding in _BOMS:
-        if content.startswith(mark):
-            try:
-                return content.removeprefix(mark).decode(encoding).encode()
-            except UnicodeError:  # cut off, or no text at all
-                return content
-    return content
-
-
 def reject_bom(file: Path) -> None:
     """Reject a PEM file with a BOM: OpenSSL would silently skip its first certificate.
 
@@ -73,10 +65,9 @@ def reject_bom(file: Path) -> None:
     """
     try:
         with file.open("rb") as opened:
-            beginning = opened.read(4)
+            encoding = json.detect_encoding(opened.read(4))
     except OSError:
         return  # reported when the file is used
-    for mark, encoding in _BOMS:
-        if beginning.startswith(mark):
-            name = encoding.upper().removesuffix("-LE").removesuffix("-BE")
-            raise ValueError(f"{file}: begins with a byte order mark ({name}); expected PEM in UTF-8 without one")
+    if encoding in _WITH_BOM:
+        name = encoding.upper().removesuffix("-SIG")
+        raise ValueError(f"{file}: begins with a byte order mark ({name}); expected PEM in UTF-8 without one")

@@ -1,7 +1,8 @@
 """Build plain values from a YAML parser's events.
 
-PyYAML first builds a graph of the whole document, which takes forty times the text's size. Here each value is built as
-it is parsed, and equal scalars are one object.
+`yaml.load_all` first builds a graph of the whole document, which takes forty times the text's size. It would also keep
+only the last of several lists that were appended to one file with `>>`.
+Here each value is built as it is parsed, and equal scalars are one object.
 """
 
 from collections.abc import Hashable, Iterable, Iterator

@@ -17,6 +17,7 @@ from policies.model.loading import load, yaml_text
 from policies.model.policy import Policy
 from policies.model.presets import DEFAULT_PRESET
 from sources.input_files import LARGEST_SETTINGS, InputError, read_input
+from sources.text_files import decode_text
 
 _HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until `enforce` lists a namespace.\n"
 _ABOVE_QUERIES: Final = f"# How load is measured. The queries are those of the preset {DEFAULT_PRESET}.\n"
@@ -51,7 +52,7 @@ def import_policy(file: Path, *, interval: float | None, pick: int | None) -> No
 def _read(file: Path) -> str:
     """Return the text of a file. Valid settings are ASCII, so a comment in an old code page does no harm."""
     content = read_input(Path("/dev/stdin") if str(file) == "-" else file, limit=LARGEST_SETTINGS)
-    return content.decode(errors="replace")
+    return decode_text(content, errors="replace")
 
 
 def _picked(found: list[FoundPolicy], pick: int | None) -> FoundPolicy:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final
 
 _OWN: Final = ("bayplan", "descheduler", "extender", "policies", "simulator", "sources", "webhook")
-_IMPORTED_LATE: Final = ("azure.identity", "botocore.session", "google.auth", "promql_parser", "socks", "websocket")
+_IMPORTED_LATE: Final = ("azure.identity", "botocore.session", "google.auth", "promql_parser", "socks")
 _NOT_IN_EVERY_IMAGE: Final = ("aiohttp", "matplotlib", "ortools")
 
 

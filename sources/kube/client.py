@@ -1,7 +1,8 @@
 """The HTTP implementation of `KubeApi`.
 
 It uses the kubernetes client's configuration, but parses responses with orjson: the client's typed models cost 1.2 ms
-per pod. Library exceptions are translated to `ApiError`.
+per pod. Its timeouts also bound only the wait for the next byte, so a stalled server could hold up a cycle for ever.
+Library exceptions are translated to `ApiError`.
 """
 
 import contextlib
@@ -23,6 +24,7 @@ from urllib.parse import urlencode
 
 import orjson
 import urllib3
+from kubernetes.client import Configuration
 from urllib3.exceptions import (
     ConnectTimeoutError,
     DecodeError,
@@ -50,7 +52,6 @@ from sources.kube.api import (
     status_error,
 )
 from sources.kube.decode.trimming import is_one_cordoned_node, trimmed_list
-from sources.kube.library import Configuration
 from sources.runtime import COLLECTOR
 
 _LOG = logging.getLogger(__name__)

@@ -15,18 +15,13 @@ from typing import Any, Final
 from urllib.parse import quote
 
 import yaml
+from kubernetes.client import Configuration
+from kubernetes.config import ConfigException, load_incluster_config
+from kubernetes.config.kube_config import ConfigNode, KubeConfigLoader, KubeConfigMerger
 
 from policies.model.fields import without_login
 from sources.input_files import LARGEST_SETTINGS, parse_foreign_yaml, read_input
 from sources.kube.api import Misconfigured
-from sources.kube.library import (
-    ConfigException,
-    ConfigNode,
-    Configuration,
-    KubeConfigLoader,
-    KubeConfigMerger,
-    load_incluster_config,
-)
 from sources.kube.transport import proxy_from_environment
 from sources.text_files import read_token, reject_bom
 

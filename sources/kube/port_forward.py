@@ -7,6 +7,8 @@ from http.client import HTTPException, HTTPResponse
 from queue import Empty, SimpleQueue
 from typing import Any, Final, NamedTuple
 
+from websocket import WebSocketBadStatusException, WebSocketException, create_connection
+
 from sources.kube.api import ApiError, Interrupted, TimedOut, Unreachable, status_error
 from sources.kube.client import KubeClient, PreparedApiRequest, http_date, json_object
 
@@ -50,7 +52,6 @@ def forward_get(client: KubeClient, to: PodPort, target: str, *, timeout: float)
 
 
 def _tunnel(client: KubeClient, call: PreparedApiRequest, target: str, timeout: float) -> PodResponse | ApiError:
-    from websocket import WebSocketBadStatusException, WebSocketException, create_connection  # noqa: PLC0415  # seldom
 
     request = f"GET {target} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
     # The kubelet gets these headers too, and answers a request for JSON with 406.

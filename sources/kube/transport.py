@@ -11,12 +11,12 @@ from typing import Any, Final
 from urllib.parse import SplitResult, unquote, urlsplit
 
 import urllib3
+from kubernetes.client import Configuration
 from requests.utils import get_environ_proxies
 
 from policies.model.fields import without_login
 from sources.connections import accept_like_go
 from sources.kube.api import Misconfigured
-from sources.kube.library import Configuration
 from sources.loopback import is_loopback_host
 
 _CONNECTIONS: Final = 32  # kept open; more are made when needed and closed again

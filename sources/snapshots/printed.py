@@ -13,6 +13,7 @@ from typing import Final
 import orjson
 
 from sources.input_files import InputError, line_at, parse_foreign_yaml
+from sources.text_files import decode_text
 
 EXPECTED: Final = "expected Kubernetes objects, as from `kubectl get -o json` or `-o yaml`"
 _LOG_MARK: Final = re.compile(
@@ -76,7 +77,7 @@ def separate(content: bytes) -> Printed:
     content, cut_log_line = _without_logs(content)
     if not content.isascii():
         # Names are ASCII. Other text, which PowerShell may have saved in a code page, decides nothing.
-        content = b"".join(_as_utf8(content)).replace(b"\n" + _BOM, b"\n")
+        content = b"".join(_without_bad_bytes(content)).replace(b"\n" + _BOM, b"\n")
     messages = _MESSAGE.findall(content)
     errors = tuple(message.decode().strip() for message in messages if _ERROR.match(message))
     if messages:
@@ -86,11 +87,11 @@ def separate(content: bytes) -> Printed:
     return Printed(content[1:], errors, cut_log_line)
 
 
-def _as_utf8(content: bytes) -> Iterator[bytes]:
+def _without_bad_bytes(content: bytes) -> Iterator[bytes]:
     at = 0
     while at < len(content):  # in pieces, because one emoji makes a whole string take four bytes a character
         end = content.find(b"\n", at + 2**20) + 1 or len(content)
-        yield content[at:end].decode(errors="replace").encode()
+        yield decode_text(content[at:end], errors="replace").encode()
         at = end
 
 

@@ -31,6 +31,7 @@ from sources.snapshots.gathering import Gathered, gather
 from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, is_kubectl_output
 from sources.snapshots.mixtures import describe_time_gap, drop_use_of_other_times, find_mixture
 from sources.snapshots.snapshot import ADAPTER, VERSION, Snapshot, SnapshotDocument, snapshot_of
+from sources.text_files import decode_text, describe_bad_byte
 
 _SHOWN: Final = 60  # characters of a value that a message repeats
 _ALLOWED: Final[Mapping[str, str]] = {
@@ -53,11 +54,6 @@ _TIMES: Final = frozenset(
     {"now", "at", "created_at", "bound_at", "started_at", "ready_since", "unschedulable_since", "grace_ends_at"}
 )
 _WHOLE: Final = "expected a complete file from `bayplan snapshot save`"
-_BEGINNINGS: Final[Mapping[bytes, str]] = {
-    b"\xef\xbb\xbf": "a byte order mark; expected UTF-8 without one",
-    b"\xff\xfe": "UTF-16 or UTF-32; expected UTF-8",
-    b"\xfe\xff": "UTF-16; expected UTF-8",
-}
 # Maps the `json` module's error messages to what was expected at that position.
 _JSON_EXPECTED: Final[Mapping[str, str]] = {
     "Expecting value": "a JSON value",
@@ -196,14 +192,10 @@ def too_deep(file: str) -> SnapshotErrors:
 
 
 def _text(content: bytes, file: str) -> str:
-    for beginning, words in _BEGINNINGS.items():
-        if content.startswith(beginning):
-            raise _refused(file, f"found {words}")
     try:
-        text = content.decode()
+        text = decode_text(content)
     except UnicodeDecodeError as cause:
-        message = f"byte {content[cause.start]:#04x} at offset {cause.start} is not UTF-8; expected JSON"
-        raise _refused(file, message) from cause
+        raise _refused(file, f"{describe_bad_byte(cause)}; expected JSON") from cause
     if not text.strip():
         seen = "only white space" if text else "an empty file"
         raise _refused(file, f"found {seen}; {_WHOLE}")
@@ -331,7 +323,7 @@ def parse_snapshot(content: bytes, *, file: str) -> Snapshot:
     """
     flaws = _flaws_beyond_types(content, file)
     try:
-        found = ADAPTER.validate_json(content, strict=True)
+        found = ADAPTER.validate_json(decode_text(content), strict=True)
     except ValidationError as invalid:
         errors = [error for error in invalid.errors(include_url=False) if error["type"] != "json_invalid" or not flaws]
         raise SnapshotErrors([*(explain(error, file=file) for error in errors), *flaws]) from invalid

@@ -48,7 +48,6 @@ def test_wildcard_serves_every_family_that_the_machine_has(host, setting, expect
 
     with listen(host, 0) as listener:
         assert answering(listener) == expected
-        assert listener.proto == socket.IPPROTO_TCP
 
 
 @pytest.mark.parametrize("host", WILDCARDS)

@@ -47,9 +47,9 @@ def test_a_gzipped_file_from_powershell_reads_like_a_clean_one(read, text, tmp_p
         (bytes(2**20 + 1), "exceeds the limit of 1 MiB"),
         (gzip.compress(bytes(2**23)), "exceeds the limit of 1 MiB"),
         (gzip.compress(b"{}")[:-5], "the gzip file is damaged or incomplete"),
-        (b"PK\x03\x04", "got a zip file; unpack it first"),
+        ("{}".encode("utf-16")[:-1], "the text is damaged or incomplete: byte 0x7d at offset 4 is not UTF-16"),
     ],
-    ids=["large", "large once unpacked", "cut off", "zip"],
+    ids=["large", "large once unpacked", "cut off", "cut in a character"],
 )
 def test_what_cannot_be_read_is_refused_with_its_cause(content, message, tmp_path):
     (tmp_path / "file").write_bytes(content)

@@ -141,8 +141,8 @@ def test_a_file_that_is_not_there_is_named(tmp_path: Path) -> None:
                 "expected a complete file from `bayplan snapshot save`"
             ),
         ),
-        ("{}".encode("utf-8-sig"), "cluster.json: found a byte order mark; expected UTF-8 without one"),
-        ("{}".encode("utf-16"), "cluster.json: found UTF-16 or UTF-32; expected UTF-8"),
+        ("{}".encode("utf-8-sig"), "cluster.json: kind: expected 'Snapshot', got nothing"),
+        ("{}".encode("utf-16")[:-1], "cluster.json: byte 0x7d at offset 4 is not UTF-16-LE; expected JSON"),
         (b"{}\xe9", "cluster.json: byte 0xe9 at offset 2 is not UTF-8; expected JSON"),
         (b"{}\n\0", "cluster.json: line 2, column 1: expected the end of the file, got '\\x00'"),
         (b"kind: Policy", "cluster.json: line 1, column 1: expected a JSON value, got 'kind: Policy'"),
