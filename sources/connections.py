@@ -1,4 +1,4 @@
-"""Adapt urllib3's connections, so that they accept the same certificates as Kubernetes' own programs.
+"""What the HTTP clients share: reading a Date header, and accepting the same certificates as Kubernetes' programs.
 
 Python rejects certificates that lack a key identifier and authorities that lack a key usage. Go accepts
 both, and older EKS and GKE clusters have such certificates. Signatures, dates and host names are still checked.
@@ -6,6 +6,7 @@ both, and older EKS and GKE clusters have such certificates. Signatures, dates a
 
 import ssl
 from collections.abc import Iterable
+from email.utils import parsedate_to_datetime
 
 import urllib3
 from urllib3.connection import HTTPConnection, HTTPSConnection
@@ -47,3 +48,11 @@ def extend_connections(
 def _with_mixin(pool: type[urllib3.HTTPConnectionPool], mixin: type[HTTPConnection]) -> type:
     plain = pool.ConnectionCls
     return type(pool.__name__, (pool,), {"ConnectionCls": type(plain.__name__, (mixin, plain), {})})
+
+
+def http_date(text: str | None) -> float | None:
+    """Return a Date header in Unix seconds, or None if it is missing or malformed."""
+    try:
+        return parsedate_to_datetime(text).timestamp() if text else None
+    except ValueError:
+        return None

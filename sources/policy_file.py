@@ -3,12 +3,12 @@
 The file is polled: a ConfigMap update swaps a symlink two levels up, which an inotify watch on the file would miss.
 """
 
-import hashlib
 import logging
 import threading
+from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Final, Protocol
+from typing import Final
 
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.loading import LoadedPolicy, load
@@ -22,12 +22,7 @@ _LOGGED: Final = 50  # errors of one rejected file; 1 MiB can hold fifty thousan
 LARGEST: Final = 1024 * 1024  # bytes; the API server allows a ConfigMap of 1 MiB
 
 
-class PolicyListener(Protocol):
-    """Callback for a new policy, called in the polling thread."""
-
-    def __call__(self, loaded: LoadedPolicy) -> None:
-        """Start using the new policy."""
-        ...
+type PolicyListener = Callable[[LoadedPolicy], None]
 
 
 def read_policy(path: Path) -> LoadedPolicy:
@@ -42,16 +37,15 @@ def read_policy(path: Path) -> LoadedPolicy:
 class PolicyFile:
     """The active policy. If the file becomes invalid, the old policy stays active and `trouble` has the error."""
 
-    def __init__(
-        self, path: Path, *, listener: PolicyListener | None = None, clock: Clock | None = None, once: bool = False
-    ) -> None:
+    def __init__(self, path: Path, *, clock: Clock | None = None, once: bool = False) -> None:
         """Read the policy file, raising `PolicyErrors` if it is invalid. `once` reads it for a single run."""
         self._path = path
         self._once = once
-        self._listener = listener
+        self._listener: PolicyListener | None = None
         self._clock = clock or SystemClock()
         content = _read(path)
-        self._seen = self._in_force = _digest(content)
+        self._in_force = content
+        self._seen: bytes | None = content  # None if the file could not be read
         loaded = _parse(content, path)
         self._current = self._as_followed(loaded)
         self._trouble: str | None = None
@@ -72,7 +66,7 @@ class PolicyFile:
         return self._trouble
 
     def listen(self, listener: PolicyListener) -> None:
-        """Set the callback for new policies. This lets a service subscribe after the policy was first read."""
+        """Set the callback for new policies, which runs in the polling thread."""
         self._listener = listener
 
     def poll(self) -> bool:
@@ -80,32 +74,31 @@ class PolicyFile:
         try:
             content = _read(self._path)
         except PolicyErrors as errors:
-            self._reject("unreadable", errors)
+            self._reject(None, errors)
             return False
-        digest = _digest(content)
-        if digest == self._in_force:
+        if content == self._in_force:
             # An invalid change was reverted.
-            self._seen = digest
+            self._seen = content
             self._trouble = None
             return False
-        if digest == self._seen:
+        if content == self._seen:
             return False
         try:
             loaded = _parse(content, self._path)
         except PolicyErrors as errors:
-            self._reject(digest, errors)
+            self._reject(content, errors)
             return False
-        return self._accept(digest, self._as_followed(loaded))
+        return self._accept(content, self._as_followed(loaded))
 
-    def run(self, stop: threading.Event, *, every: float = POLL_EVERY) -> None:
+    def run(self, stop: threading.Event) -> None:
         """Poll until `stop` is set."""
-        while not stop.wait(every):
+        while not stop.wait(POLL_EVERY):
             self.poll()
 
     def _as_followed(self, loaded: LoadedPolicy) -> LoadedPolicy:
         return loaded.for_single_run() if self._once else loaded
 
-    def _accept(self, digest: str, loaded: LoadedPolicy) -> bool:
+    def _accept(self, content: bytes, loaded: LoadedPolicy) -> bool:
         changed = loaded.hash != self._current.hash  # the hash ignores comments and key order
         if changed and self._listener is not None:
             self._listener(loaded)  # first: if it fails, the next poll tries again
@@ -114,12 +107,12 @@ class PolicyFile:
             _log_warnings(loaded)
             self.reloaded += 1
         self._current = loaded
-        self._seen = digest
-        self._in_force = digest
+        self._seen = content
+        self._in_force = content
         self._trouble = None
         return changed
 
-    def _reject(self, seen: str, errors: PolicyErrors) -> None:
+    def _reject(self, seen: bytes | None, errors: PolicyErrors) -> None:
         if seen == self._seen:
             return  # already reported
         self._seen = seen
@@ -168,10 +161,6 @@ def _decode(content: bytes, path: Path) -> str:
 
 def _unreadable(path: Path, message: str, *, line: int = 1) -> PolicyErrors:
     return PolicyErrors([PolicyProblem(file=str(path), line=line, path="", message=message)])
-
-
-def _digest(content: bytes) -> str:
-    return hashlib.sha256(content).hexdigest()
 
 
 def _log_warnings(loaded: LoadedPolicy) -> None:

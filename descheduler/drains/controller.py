@@ -38,7 +38,8 @@ from policies.values.surges import ROLLBACK_LASTS
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi
 from sources.kube.decode.fields import MalformedObject
 from sources.kube.holds import HoldStore, holds_of
-from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming
+from sources.kube.informers import ClusterWatch, ObjectChange
+from sources.kube.reflector import Reflector
 from sources.kube.rollbacks import ACKNOWLEDGED_WITHIN
 from sources.kube.rollouts import RolloutReader
 from sources.kube.workload_index import WorkloadIndex
@@ -75,7 +76,7 @@ class DrainController:
         api = deps.api
         clock = deps.clock
         namespace = deps.controls.namespace
-        self.reflector = Reflector(api, holds_of(namespace), self._heard_hold, pace=ReflectorTiming(clock=clock))
+        self.reflector = Reflector(api, holds_of(namespace), self._heard_hold, clock=clock)
         self._deps = deps
         self._namespace = namespace
         self._store = HoldStore(api, namespace)

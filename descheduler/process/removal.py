@@ -27,7 +27,8 @@ from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.custom_resources import decode_record, records_path
 from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.holds import HoldStore, holds_path
-from sources.kube.informers import ClusterWatch, ObjectChange, Reflector
+from sources.kube.informers import ClusterWatch, ObjectChange
+from sources.kube.reflector import Reflector
 from sources.kube.related import named
 
 _LOG: Final = logging.getLogger("descheduler.undoing")

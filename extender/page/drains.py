@@ -13,7 +13,8 @@ from policies.values.formatting import format_count
 from policies.values.status import State
 from sources.kube.api import KubeApi
 from sources.kube.holds import holds_of
-from sources.kube.informers import NOT_LISTED, OnChange, Reflector, ReflectorTiming
+from sources.kube.informers import NOT_LISTED
+from sources.kube.reflector import OnChange, Reflector
 from sources.runtime import Clock
 
 MAX_OPEN: Final = 250
@@ -27,7 +28,7 @@ class HoldWatch:
         self, api: KubeApi, memory: ReplicaState, *, namespace: str, clock: Clock, heard: OnChange = lambda *_: None
     ) -> None:
         self._memory = memory
-        self._reflector = Reflector(api, holds_of(namespace), heard, pace=ReflectorTiming(clock=clock))
+        self._reflector = Reflector(api, holds_of(namespace), heard, clock=clock)
 
     def run(self, stop: threading.Event) -> None:
         """Watch until `stop` is set."""

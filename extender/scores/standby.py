@@ -12,9 +12,9 @@ from typing import Any, Final
 
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi
-from sources.kube.informers import Reflector, ReflectorTiming
 from sources.kube.leases import leases_path
 from sources.kube.listing import WatchedKind, by_name
+from sources.kube.reflector import Reflector
 from sources.runtime import Clock
 
 _AWAKE_FOR: Final = 120.0  # seconds after the start and after each use; a step of a rolling update takes less
@@ -83,7 +83,7 @@ class SchedulerLease:
         self._elsewhere_until = -math.inf
         select = {"fieldSelector": f"metadata.name={name}"}
         kind = WatchedKind(name="leases", path=leases_path(self._namespace), decode=_decode, key=by_name, select=select)
-        self.reflector = Reflector(api, kind, lambda *_: self._renewed(), pace=ReflectorTiming(clock=clock))
+        self.reflector = Reflector(api, kind, lambda *_: self._renewed(), clock=clock)
 
     def is_held_elsewhere(self) -> bool:
         """Return whether another pod's scheduler leads and keeps renewing."""

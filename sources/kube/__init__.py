@@ -4,7 +4,7 @@ Raw objects are decoded into the types of `policies.values`.
 
 Read `api.py` first. `client.py` implements it, and `listing.py` defines the kinds that Bayplan reads.
 
-`informers.py` keeps a cache for each kind. When a watch has expired, it lists the kind again. With
-`cached_versions.py`, it decodes only the objects whose UID or resource version has changed. Such a list pauses between
-its pages so that other threads can answer requests, but only while the cache is under 30 seconds old.
+`informers.py` runs a `reflector.py` for each kind, which keeps its cache. When a watch has expired, it lists the kind
+again. With `cached_versions.py`, it decodes only the objects whose UID or resource version has changed. Such a list
+pauses between its pages so that other threads can answer requests, but only while the cache is under 30 seconds old.
 """

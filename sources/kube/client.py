@@ -15,7 +15,6 @@ import zlib
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from email.utils import parsedate_to_datetime
 from functools import partial
 from http.client import HTTPException
 from pathlib import Path
@@ -37,6 +36,7 @@ from urllib3.exceptions import (
 from urllib3.exceptions import TimeoutError as LibraryTimeoutError
 
 from sources import deadlines
+from sources.connections import http_date
 from sources.deadlines import NotConnectedError
 from sources.kube import credentials, transport
 from sources.kube.api import (
@@ -257,14 +257,6 @@ def _parse_list(payload: bytes) -> object:
         return orjson.loads(payload)
 
 
-def http_date(text: str | None) -> float | None:
-    """Return a Date header in Unix seconds, or None if it is missing or malformed."""
-    try:
-        return parsedate_to_datetime(text).timestamp() if text else None
-    except ValueError:
-        return None
-
-
 def _delay(text: str | None) -> float | None:
     """Parse a Retry-After header as seconds. If it holds a date, which only proxies send, it is ignored."""
     return float(text) if text and text.isascii() and text.isdigit() else None
@@ -389,12 +381,7 @@ class KubeClient:
             ApiError: the request failed, or the body was not whole after `timeout` seconds.
         """
         until = time.monotonic() + timeout
-
-        def once(link: _ApiSession) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:
-            call = link.call("GET", path, query)
-            return open_stream(link.watches, call, urllib3.Timeout(total=timeout)), call
-
-        response, call = self._with_fresh_credentials(once, repeatable=True)
+        response, call = self._open(path, query, urllib3.Timeout(total=timeout))
         try:
             for chunk in _chunks(response, call):
                 if time.monotonic() > until:
@@ -407,12 +394,7 @@ class KubeClient:
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
         """Open a watch and yield its events, as described in `KubeApi.stream`."""
         patience = urllib3.Timeout(connect=min(timeout, _CONNECT_WITHIN), read=timeout)
-
-        def once(link: _ApiSession) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:
-            call = link.call("GET", path, query)
-            return open_stream(link.watches, call, patience), call
-
-        response, call = self._with_fresh_credentials(once, repeatable=True)
+        response, call = self._open(path, query, patience)
         self._streams.add(response)
         try:
             if self._closed.is_set():
@@ -428,6 +410,15 @@ class KubeClient:
         for response in tuple(self._streams):
             with contextlib.suppress(RuntimeError, ValueError, OSError):  # it has just closed by itself
                 response.shutdown()
+
+    def _open(
+        self, path: str, query: Mapping[str, str], patience: urllib3.Timeout
+    ) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:
+        def once(link: _ApiSession) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:
+            call = link.call("GET", path, query)
+            return open_stream(link.watches, call, patience), call
+
+        return self._with_fresh_credentials(once, repeatable=True)
 
     def _with_fresh_credentials[R](self, once: Callable[[_ApiSession], R], *, repeatable: bool) -> R:
         link = self._link

@@ -109,7 +109,7 @@ def _encode_record_spec(record: EvictionRecord) -> dict[str, Any]:
         "writer": record.writer,
         "policyHash": record.policy_hash,
     }
-    return {key: value for key, value in spec.items() if value is not None}
+    return _present(spec)
 
 
 def encode_record_status(record: EvictionRecord) -> dict[str, Any]:

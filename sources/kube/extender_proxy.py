@@ -11,10 +11,8 @@ from itertools import pairwise
 from typing import Any, Final
 from urllib.parse import urlencode
 
-import orjson
-
 from sources.kube.api import ApiError, Forbidden, KubeApi, Unreachable, status_error
-from sources.kube.client import KubeClient
+from sources.kube.client import KubeClient, json_object
 from sources.kube.listing import raw_pages
 from sources.kube.port_forward import PodPort, forward_get
 
@@ -58,11 +56,7 @@ class AdminPage:
 
     def json(self) -> dict[str, Any]:
         """Return the body's JSON object, or {} if it is not one."""
-        try:
-            found = orjson.loads(self.body)
-        except orjson.JSONDecodeError:
-            return {}
-        return found if isinstance(found, dict) else {}
+        return json_object(self.body)
 
 
 def find_replicas(api: KubeApi, namespace: str, *, service: str = _CONTAINER) -> tuple[ExtenderPod, ...]:

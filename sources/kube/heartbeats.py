@@ -9,6 +9,7 @@ import logging
 import math
 import threading
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final, Literal, Protocol
 
@@ -149,10 +150,8 @@ class ReplicaLease:
     def give_up(self) -> None:
         """Delete the Lease so that no plan waits for this replica; if that fails, it soon expires."""
         self._renewed = None
-        try:
+        with suppress(ApiError):
             self._api.request("DELETE", self._path(named=True), timeout=2.0)
-        except ApiError:
-            return
 
     def _write(self, spec: dict[str, Any], words: Mapping[str, str | None]) -> ApiResponse:
         body = {"metadata": {"annotations": words}, "spec": spec}

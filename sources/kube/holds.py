@@ -91,7 +91,7 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
     spec = raw["spec"]
     status = raw.get("status") or {}
     replacement = status.get("replacement") or {}
-    gap = status.get("gapSeconds")
+    downtime = status.get("gapSeconds")
     return EvictionHold(
         pod_uid=metadata["name"],
         pod=spec["pod"]["name"],
@@ -120,7 +120,7 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         earlier=tuple(status.get("earlierPods") or ()),
         replacement=replacement.get("name"),
         replacement_uid=replacement.get("uid"),
-        gap=None if gap is None else float(gap),
+        gap=None if downtime is None else float(downtime),
         stake=next((stake for stake in Stake if stake == (metadata.get("annotations") or {}).get(_STAKE)), None),
         rollback=decode_rollback(status.get("rollback")),
         resource_version=metadata.get("resourceVersion") or "",

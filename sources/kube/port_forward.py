@@ -9,8 +9,9 @@ from typing import Any, Final, NamedTuple
 
 from websocket import WebSocketBadStatusException, WebSocketException, create_connection
 
+from sources.connections import http_date
 from sources.kube.api import ApiError, Interrupted, TimedOut, Unreachable, status_error
-from sources.kube.client import KubeClient, PreparedApiRequest, http_date, json_object
+from sources.kube.client import KubeClient, PreparedApiRequest, json_object
 
 _DATA: Final = 0  # the first channel of a forwarded port; the second carries errors
 _PORT_PREFIX: Final = 2  # each channel begins with the port's number, in this many bytes

@@ -53,9 +53,8 @@ class ScaleUpReader:
         Cluster Autoscaler's status is sought in kube-system, then in the namespaces `status_in`.
         """
         if self._clock.monotonic() - self._asked_at >= _ASK_RIGHTS_EVERY:
-            asked_at = self._clock.monotonic()
             self._rights = {}
-            self._asked_at = asked_at
+            self._asked_at = self._clock.monotonic()
         events = dict[str, list[ScaleUpEvent]]()
         refused_at = dict[str, float]()
         unread = set[str]()

@@ -11,7 +11,7 @@ from sources.kube.api import ApiError, Forbidden, KubeApi, Misconfigured, NotFou
 from sources.runtime import Clock, SystemClock
 
 STATS_ACCOUNT: Final = "bayplan-kubelet-stats"
-_LIFETIME: Final = 600  # seconds: the least that the API server issues, and the most that the fence admits
+_LIFETIME: Final = 600  # seconds: the least that the API server issues, and the most that the admission policy allows
 # A kubelet caches a token's review for this long, so early renewal costs little. It soon mends a re-created account.
 _RENEW_AFTER: Final = 120.0
 _RETRY_AFTER: Final = 5.0  # long enough that a poll of all kubelets makes one attempt

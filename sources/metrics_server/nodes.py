@@ -52,10 +52,9 @@ class NodeSamples:
         old = np.array([self.row[name] if self._uids.get(name) == uid else -1 for name, uid in uids.items()], np.intp)
         cells = np.full((len(self._cells), len(old), self._cells.shape[2]), np.nan)
         cells[:, old >= 0] = self._cells[:, old[old >= 0]]
-        names = tuple(uids)
         self._cells = cells
         self._uids = uids
-        self.names = names
+        self.names = tuple(uids)
         self.row = {name: row for row, name in enumerate(uids)}
 
     def add(self, usages: Iterable[Usage], *, at: float, window: float, keep_from: float) -> None:

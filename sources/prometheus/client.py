@@ -10,7 +10,6 @@ import ssl
 import threading
 from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
-from email.utils import parsedate_to_datetime
 from functools import partial
 from pathlib import Path
 from typing import Any, Final, Literal
@@ -30,7 +29,7 @@ from urllib3.util.retry import Retry
 from policies.model.fields import without_login
 from policies.model.signals import Prometheus
 from sources import deadlines
-from sources.connections import accept_like_go
+from sources.connections import accept_like_go, http_date
 from sources.progress import PROGRESS
 from sources.prometheus import responses
 from sources.prometheus.cloud import CloudAuth
@@ -215,7 +214,7 @@ class _Transport(HTTPAdapter):
             raise QueryRefused(response.status_code, _reason(response), retry_after=_retry_after(resp))
         ranged = (req.url or "").partition("?")[0].endswith("/query_range")
         response.json = lambda **_: self._read(resp, ranged=ranged)  # type: ignore[method-assign]  # see the module
-        date = _date(response.headers.get("Date", ""))
+        date = http_date(response.headers.get("Date"))
         if date is not None:
             self.dated = DateHeader(date, self._clock.monotonic())
         return response
@@ -237,13 +236,6 @@ def _may_be_about_stats(refusal: QueryRefused, *, taken_before: bool) -> bool:
 def _duration(seconds: float) -> str:
     """Format a duration for Prometheus, which requires whole numbers (`2500ms` rather than `2.5s`)."""
     return f"{seconds:.0f}s" if seconds % 1 == 0 else f"{max(1, round(seconds * 1000))}ms"
-
-
-def _date(header: str) -> float | None:
-    try:
-        return parsedate_to_datetime(header).timestamp()
-    except ValueError:
-        return None
 
 
 def _retry_after(response: urllib3.BaseHTTPResponse) -> float:

@@ -64,6 +64,13 @@ class ColumnarSeries(UserList[Series]):
         return len(self.data if self.columns is None else self.columns.labels)
 
 
+def labels_in(answer: Sequence[Series]) -> Sequence[Mapping[str, str]]:
+    """Return each series' labels without building the series, which takes long for thousands of pods."""
+    if isinstance(answer, ColumnarSeries) and answer.columns is not None:
+        return answer.columns.labels
+    return [series.labels for series in answer]
+
+
 class _Instant(msgspec.Struct, gc=False, forbid_unknown_fields=True):
     metric: msgspec.Raw
     value: tuple[float, float]

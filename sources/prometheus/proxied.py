@@ -53,12 +53,8 @@ class ProxiedPrometheus:
     Both pass on Prometheus' Date header, so `api` must not be a `TimedApi`.
     """
 
-    def __init__(
-        self, api: KubeApi, path: str, *, name: str, timeout: float, service: PrometheusService | None = None
-    ) -> None:
+    def __init__(self, api: KubeApi, service: PrometheusService, *, timeout: float) -> None:
         self._api = api
-        self._path = path
-        self._name = name
         self._timeout = timeout
         self._service = service
         self._clock = SystemClock()
@@ -74,7 +70,7 @@ class ProxiedPrometheus:
         service = find_service(api, settings, own_namespace=own_namespace)
         if service is None:
             return None
-        return ProxiedPrometheus(api, service.proxy_path, name=str(service), timeout=settings.timeout, service=service)
+        return ProxiedPrometheus(api, service, timeout=settings.timeout)
 
     def connect(self, at: float) -> None:
         """Find a route with a trial query for the time `at`. Otherwise the first query does so.
@@ -106,17 +102,17 @@ class ProxiedPrometheus:
         except ApiError as error:
             raise self._query_error(error) from error
         except (KeyError, TypeError) as error:
-            raise AnswerMalformed(f"Service {self._name} did not return a Prometheus response") from error
+            raise AnswerMalformed(f"Service {self._service} did not return a Prometheus response") from error
         finally:
             PROGRESS.note()
 
     def _query_error(self, error: ApiError) -> QueryError:
         if isinstance(error, TimedOut | GatewayTimeout):
-            return SourceTimedOut(f"no complete response from Service {self._name} within {self._timeout:g} s")
+            return SourceTimedOut(f"no complete response from Service {self._service} within {self._timeout:g} s")
         if isinstance(error, StatusError) and error.status in _OF_PROMETHEUS and not error.reason:
             return QueryRefused(error.status, error.message)
         self._route = None  # the pod may have been replaced
-        return SourceUnreachable(f"Service {self._name} through the API server: {_cause(error)}")
+        return SourceUnreachable(f"Service {self._service} through the API server: {_cause(error)}")
 
     def _working_route(self, at: float) -> _Route:
         with self._lock:
@@ -144,7 +140,7 @@ class ProxiedPrometheus:
         if isinstance(of_proxy, TimedOut):
             with suppress(ApiError):  # it may only be slow
                 return self._tested(self._proxied, _LATER_WAIT, at)
-        raise SourceUnreachable(f"Service {self._name} through the API server: {causes}")
+        raise SourceUnreachable(f"Service {self._service} through the API server: {causes}")
 
     def _tested(self, route: _Route, wait: float, at: float) -> _Route:
         PROGRESS.note()  # the search for a route is not part of the first query's time
@@ -155,11 +151,11 @@ class ProxiedPrometheus:
         return route
 
     def _proxied(self, endpoint: str, query: Mapping[str, str], timeout: float) -> ApiResponse:
-        return self._api.request("GET", f"{self._path}/api/v1/{endpoint}", query=query, timeout=timeout)
+        return self._api.request("GET", f"{self._service.proxy_path}/api/v1/{endpoint}", query=query, timeout=timeout)
 
     def _forwarding(self) -> _Route:
         service = self._service
-        if service is None or service.spec is None or not isinstance(self._api, KubeClient):
+        if service.spec is None or not isinstance(self._api, KubeClient):
             raise Unreachable("the Service cannot be read")
         if service.scheme != "http":
             raise Unreachable("only plain HTTP is forwarded")

@@ -48,7 +48,7 @@ def recorded_rows(
 
 
 class RecordedObjectiveReader:
-    """A `ObjectiveReader` for a replay. `evaluate` returns the recorded series of a name."""
+    """An `ObjectiveReader` for a replay. `evaluate` returns the recorded series of a name."""
 
     def __init__(self, policy: Policy, evaluate: Callable[[str, Floats], Sequence[Series]]) -> None:
         self._resolvers = NameResolvers(policy, Inventory())

@@ -139,9 +139,8 @@ class MetricsServerSampler:
         if name.startswith("slo/"):
             return {} if self.beside is None else self.beside.sample(name, inventory, times)
         if not is_history(name):
-            newest_time = float(times[-1])
             self._inventory = inventory
-            self._at = newest_time
+            self._at = float(times[-1])
         elif times[-1] <= self._at - HISTORY_STEP:
             return {}
         at = self._at

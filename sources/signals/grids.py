@@ -99,16 +99,14 @@ class PodNameResolver:
         self._pods = (*pods, _CADVISOR_POD)
         self.labels = (*self._namespaces, *self._pods)
 
-    def claimed(self, labels: Labels) -> str | None:
-        """Return `namespace/name`, taking each part from the first candidate label that is set."""
-        namespace = _first(labels, self._namespaces)
-        pod = _first(labels, self._pods)
-        return f"{namespace}/{pod}" if namespace and pod else None
-
     def known(self, labels: Labels) -> str | None:
         """Return the pod's name, or `UNKNOWN_OBJECT` if it is gone: series outlive their pods by several minutes."""
-        name = self.claimed(labels)
-        return name if name is None or self._live is None or name in self._live else UNKNOWN_OBJECT
+        namespace = _first(labels, self._namespaces)
+        pod = _first(labels, self._pods)
+        if not namespace or not pod:
+            return None
+        name = f"{namespace}/{pod}"
+        return name if self._live is None or name in self._live else UNKNOWN_OBJECT
 
 
 class WorkloadNameResolver:
@@ -121,15 +119,11 @@ class WorkloadNameResolver:
         self._workloads = tuple(workloads)
         self.labels = (*self._namespaces, *self._workloads)
 
-    def claimed(self, labels: Labels) -> str | None:
+    def known(self, labels: Labels) -> str | None:
         """Return `namespace/name`, taking each part from the first candidate label that is set."""
         namespace = _first(labels, self._namespaces)
         workload = _first(labels, self._workloads)
         return f"{namespace}/{workload}" if namespace and workload else None
-
-    def known(self, labels: Labels) -> str | None:
-        """Return the workload's `namespace/name`, without checking that it exists."""
-        return self.claimed(labels)
 
 
 def without_port(value: str) -> str:

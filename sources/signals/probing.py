@@ -3,7 +3,6 @@
 It only reports. A failed query does not affect the others, and no decision depends on the findings.
 """
 
-import logging
 import sys
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -41,7 +40,6 @@ from sources.signals.prometheus.scrape_intervals import RESOLUTION, ScrapeInterv
 from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory, SignalReader, first_and_count
 
-_LOG = logging.getLogger(__name__)
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet
 NO_NODE_PRESSURE: Final = "kubelets without PSI report no pressure, so Bayplan judges their nodes by use"
 _NO_POD_PRESSURE: Final = "the kubelets export no pressure of pods, so pods are chosen only by their use"
@@ -205,15 +203,6 @@ def _grouped(findings: Iterable[tuple[str, str]]) -> list[str]:
     for name, message in findings:
         names.setdefault(message, []).append(name)
     return [prefixed(", ".join(query_names), message) for message, query_names in names.items()]
-
-
-def probe(policy: Policy, source: QuerySource, inventory: Inventory, *, at: float) -> tuple[Probe, ...]:
-    """Run every query once and log those that return nothing usable."""
-    found = probe_prometheus(policy, source, Targets(at=at, inventory=inventory)).probes
-    for result in found:
-        if result.trouble is not None:
-            _LOG.warning("query %s: %s (%s)", result.name, result.trouble, result.query)
-    return found
 
 
 def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> Report:

@@ -13,8 +13,8 @@ import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
-from itertools import chain, islice
-from typing import Any, Final, Protocol
+from itertools import batched, chain
+from typing import Any, Final
 
 from policies.buoyancy.node_scores import NO_SLACKS, NodeSlacks, ObjectiveCompliance
 from policies.model.loading import dump
@@ -36,22 +36,8 @@ Key = tuple[int, str]
 _Windows = Callable[[], Mapping[str, float] | None]
 
 
-class SlackWorker(Protocol):
-    """A worker that aggregates pod slack by node."""
-
-    def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the child's answer
-        """Return the minimum slack by node, and any errors."""
-        ...
-
-    def end(self) -> None:
-        """Shut the worker down."""
-        ...
-
-
 class SlackPoller:
     """Polls a worker for objective slack once per policy step, so that `newest` never blocks.
-
-    By default, the worker is a child process.
 
     With `by_workload` the result also has the slack of workloads, including objectives that are `per: workload`.
     `windows` returns the rate windows if another reader measures them. Nothing is asked while `rests` holds.
@@ -64,7 +50,6 @@ class SlackPoller:
         *,
         clock: Clock | None = None,
         decoding: float = _DECODING,
-        open_child: Callable[[], SlackWorker] | None = None,
         by_workload: bool = False,
         start_worker: Callable[[str], WorkerHandle] = Worker,
         windows: _Windows = lambda: None,
@@ -79,10 +64,10 @@ class SlackPoller:
         self._clock = clock or SystemClock()
         self._reaches = [slo_matcher(slo, policy) for slo in self._slos]
         self._troubles = QueryErrorLog()
-        self._open_child = open_child or partial(
+        self._open_child = partial(
             _SlackProcess, policy, start_worker, timeout=self._timeout, by_workload=by_workload, windows=windows
         )
-        self._child: SlackWorker | None = None
+        self._child: _SlackProcess | None = None
         self._newest = NO_SLACKS
         self._took = 0.0
         self._answered_at = -float("inf")
@@ -189,9 +174,8 @@ class _SlackProcess:
             self._settings, placement_messages(self._sent, places), [{"fold": at, "windows": self._windows()}]
         )
         result = self._worker.request(messages, timeout=self._timeout * (START_UP_FACTOR if self._settings else 1))
-        sent = dict(places)
         self._settings = []
-        self._sent = sent
+        self._sent = dict(places)
         return result
 
     def end(self) -> None:
@@ -205,13 +189,7 @@ def placement_messages(told: Mapping[Key, Place], places: Mapping[Key, Place]) -
     `told` holds the placements that the worker already knows, and `places` holds the current placements.
     """
     changed = ([*key, *place] for key, place in places.items() if told.get(key) != place)
-    for chunk in _chunks(changed):
+    for chunk in batched(changed, _CHUNK, strict=False):
         yield {"pods": chunk}
-    for chunk in _chunks(told.keys() - places.keys()):
+    for chunk in batched(told.keys() - places.keys(), _CHUNK, strict=False):
         yield {"gone": chunk}
-
-
-def _chunks(entries: Iterable[Any]) -> Iterator[list[Any]]:
-    left = iter(entries)
-    while chunk := list(islice(left, _CHUNK)):
-        yield chunk

@@ -129,12 +129,8 @@ class SlackColumns:
         )
         return evaluate_soft_limit(samples, self._limit).average
 
-    def least(self, averages: Floats | None = None) -> dict[str, float]:
-        """Return the lowest average slack among each node's pods.
-
-        Pass `averages` to avoid recomputing them.
-        """
-        averages = self.averages() if averages is None else averages
+    def least(self, averages: Floats) -> dict[str, float]:
+        """Return the lowest average slack among each node's pods."""
         found: dict[str, float] = {}
         for row in np.flatnonzero(np.isfinite(averages)):
             node = self._node[row]
@@ -171,14 +167,9 @@ class SlackColumns:
         return row
 
 
-def pod_slos(policy: Policy) -> tuple[Slo, ...]:
-    """Return the objectives that are measured per pod."""
-    return tuple(slo for slo in policy.slos if slo.per == "pod")
-
-
 def polled_slos(policy: Policy, *, by_workload: bool) -> tuple[Slo, ...]:
     """Return the objectives that the worker queries. Messages refer to them by their index in this tuple."""
-    return policy.slos if by_workload else pod_slos(policy)
+    return policy.slos if by_workload else tuple(slo for slo in policy.slos if slo.per == "pod")
 
 
 class SlackAggregator:

@@ -1,4 +1,4 @@
-"""Snapshot files: a cluster with its ledger and measurements, for trying plans offline.
+"""Snapshot files: a cluster with its eviction records and measurements, for trying plans offline.
 
 This package reads, writes and anonymises them.
 

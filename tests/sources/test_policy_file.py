@@ -68,7 +68,10 @@ def test_of_a_flood_of_errors_the_first_fifty_are_logged(path: Path, caplog: pyt
 
 
 def watched(path: Path, hearer: Hearer | None = None) -> PolicyFile:
-    return PolicyFile(path, listener=hearer, clock=SetClock())
+    file = PolicyFile(path, clock=SetClock())
+    if hearer is not None:
+        file.listen(hearer)
+    return file
 
 
 def test_valid_file_is_in_force_from_the_start(path: Path) -> None:
@@ -210,12 +213,14 @@ def test_listener_that_fails_is_told_again_at_the_next_poll(path: Path) -> None:
     assert hearer.hashes == [file.current.hash]
 
 
-def test_watching_polls_until_told_to_stop(path: Path) -> None:
+def test_watching_polls_until_told_to_stop(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     stop = threading.Event()
-    file = PolicyFile(path, listener=lambda _: stop.set())
+    monkeypatch.setattr("sources.policy_file.POLL_EVERY", 0.001)
+    file = PolicyFile(path)
+    file.listen(lambda _: stop.set())
     path.write_text(HEAD + OTHER)
 
-    file.run(stop, every=0.001)
+    file.run(stop)
 
     assert file.reloaded == 1
 

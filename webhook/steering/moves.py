@@ -8,9 +8,10 @@ from policies.eviction.reservations import Reservation
 from policies.values.drains import EvictionHold
 from policies.values.steering import Avoidance
 from sources.kube.holds import holds_of
-from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming, WatchSettings
+from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.leases import RESERVATIONS, SCHEDULERS, encode_enforce
 from sources.kube.listing import records_of
+from sources.kube.reflector import Reflector
 from sources.kube.report.avoided_nodes import AvoidedNodes, avoided_nodes_of
 from sources.kube.rollbacks import OpenRollbacks
 from webhook.reviewer import ReviewerDependencies
@@ -31,8 +32,7 @@ class OpenMoves:
         self._reservations: tuple[Reservation, ...] = ()  # replaced as a whole, so that readers need no lock
         self._avoided = AvoidedNodes()
         self.rollbacks = OpenRollbacks()
-        pace = ReflectorTiming(clock=deps.clock)
-        self._holds = Reflector(deps.api, holds_of(deps.namespace), self._heard_hold, pace=pace)
+        self._holds = Reflector(deps.api, holds_of(deps.namespace), self._heard_hold, clock=deps.clock)
 
     def watch_holds(self, stop: threading.Event) -> None:
         """Watch the holds until `stop` is set. The webhook has the right to only while drains are enabled."""

@@ -6,6 +6,7 @@ Rollouts are detected from the controller's status; a status for an older genera
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from sys import intern
 from typing import Any, Final
 
 from policies.values.cluster import Workload, WorkloadRef
@@ -37,7 +38,6 @@ from sources.kube.decode.fields import (
     DecodeCache,
     has_soft_spread,
     intern_or_none,
-    intern_text,
     label_selector,
     labels_of,
     node_terms,
@@ -68,9 +68,6 @@ def decode_template(
     """Decode a controller's pod template, or return None if it has none.
 
     `added_labels` are merged into the template's labels.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata = controller["metadata"]
     template = (controller.get("spec") or _EMPTY).get("template") or _EMPTY
@@ -85,7 +82,7 @@ def decode_template(
         edited=edited,
         labels=labels,
         node=intern_or_none(spec.get("nodeName")),
-        scheduler_name=intern_text(spec.get("schedulerName") or DEFAULT_SCHEDULER),
+        scheduler_name=intern(spec.get("schedulerName") or DEFAULT_SCHEDULER),
         request_parts=_PARTS.of(
             [*map(_container, spec.get("initContainers") or ())],
             [*map(_container, spec["containers"])],
@@ -98,7 +95,7 @@ def decode_template(
         device_claims=decode_device_claims(spec, _EMPTY) if "resourceClaims" in spec else (),
         probed=bool(spec.get("readinessGates")) or any(map(_has_probe, spec["containers"])),
         may_serve_unprobed=not spec.get("readinessGates") and _is_partly_probed(spec["containers"]),
-        empty_dirs=tuple(intern_text(volume["name"]) for volume in spec.get("volumes") or () if "emptyDir" in volume),
+        empty_dirs=tuple(intern(volume["name"]) for volume in spec.get("volumes") or () if "emptyDir" in volume),
     )
 
 
@@ -193,21 +190,13 @@ class PodController:
 
 
 def decode_deployment(raw: _Raw) -> PodController:
-    """Read a Deployment.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a Deployment."""
     rollout = _stale(raw) or _replacing(raw) or _scaling(raw)
     return _controller(DEPLOYMENT, raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw, "rollingUpdate"))
 
 
 def decode_rollout(raw: _Raw) -> PodController:
-    """Read an Argo Rollout.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read an Argo Rollout."""
     spec = raw["spec"]
     canary = (raw["spec"].get("strategy") or {}).get("canary")
     plain = (
@@ -251,11 +240,7 @@ def _strategy(raw: _Raw, section: str) -> Strategy:
 
 
 def decode_replica_set(raw: _Raw) -> PodController:
-    """Decode a ReplicaSet. If only its metadata is given, only its owner is known.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Decode a ReplicaSet. If only its metadata is given, only its owner is known."""
     if "spec" not in raw:
         return _controller(REPLICA_SET, raw)
     controller = _controller(REPLICA_SET, raw, wanted=_wanted(raw), rollout=_stale(raw) or _scaling(raw))
@@ -266,37 +251,25 @@ def decode_replica_set(raw: _Raw) -> PodController:
 
 
 def decode_stateful_set(raw: _Raw) -> PodController:
-    """Read a StatefulSet.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a StatefulSet."""
     rollout = _stale(raw) or _rolling_stateful_set(raw) or _scaling(raw)
     revision = (raw.get("status") or {}).get("updateRevision")
     return _controller(STATEFUL_SET, raw, wanted=_wanted(raw), rollout=rollout, update_revision=revision or None)
 
 
 def decode_daemon_set(raw: _Raw) -> PodController:
-    """Read a DaemonSet.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a DaemonSet."""
     return _controller(DAEMON_SET, raw, rollout=_stale(raw))
 
 
 def decode_job(raw: _Raw) -> PodController:
-    """Read a Job.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a Job."""
     return _controller(JOB, raw)
 
 
 def _controller(kind: WorkloadKind, raw: _Raw, **known: Any) -> PodController:  # noqa: ANN401  # fields of Workload
     metadata = raw["metadata"]
-    ref = WorkloadRef(kind.name, intern_text(metadata["namespace"]), metadata["name"])
+    ref = WorkloadRef(kind.name, intern(metadata["namespace"]), metadata["name"])
     annotations = annotations_to_keep(metadata.get("annotations") or _EMPTY, labels=metadata.get("labels") or _EMPTY)
     if kind is DEPLOYMENT or kind is STATEFUL_SET:
         signs = metadata.get("labels") or _EMPTY, metadata.get("annotations") or _EMPTY

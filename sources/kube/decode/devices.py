@@ -1,13 +1,11 @@
-"""Decode the objects of `resource.k8s.io/v1`, and name whatever in them a plain count of devices would get wrong.
-
-Each function raises KeyError, TypeError, ValueError or AttributeError if its object is malformed.
-"""
+"""Decode the objects of `resource.k8s.io/v1`, and name whatever in them a plain count of devices would get wrong."""
 
 from collections.abc import Mapping
+from sys import intern
 from typing import Any, Final
 
 from policies.values.devices import ClaimSpec, Device, DeviceClass, DeviceId, ResourceClaim, ResourceSlice, Selection
-from sources.kube.decode.fields import DecodeCache, intern_text, unix_seconds_or_none
+from sources.kube.decode.fields import DecodeCache, unix_seconds_or_none
 from sources.kube.decode.objects import decode_device_class
 
 _Raw = Mapping[str, Any]
@@ -24,17 +22,15 @@ def decode_class(raw: _Raw) -> DeviceClass:
 
 
 def _selectors(raw: _Raw) -> tuple[str, ...]:
-    return tuple(
-        intern_text((selector.get("cel") or {}).get("expression") or "") for selector in raw.get("selectors") or ()
-    )
+    return tuple(intern((selector.get("cel") or {}).get("expression") or "") for selector in raw.get("selectors") or ())
 
 
 def decode_slice(raw: _Raw) -> ResourceSlice:
     """Decode a ResourceSlice."""
     spec = raw["spec"]
-    pool = intern_text(spec["driver"]), intern_text(spec["pool"]["name"])
+    pool = intern(spec["driver"]), intern(spec["pool"]["name"])
     return ResourceSlice(
-        node=intern_text(spec.get("nodeName") or ""),
+        node=intern(spec.get("nodeName") or ""),
         pool=pool,
         generation=int(spec["pool"].get("generation") or 0),
         parts=int(spec["pool"]["resourceSliceCount"]),
@@ -45,11 +41,11 @@ def decode_slice(raw: _Raw) -> ResourceSlice:
 def _device(raw: _Raw, pool: tuple[str, str]) -> Device:
     taints = (f"the taint {taint['key']}" for taint in raw.get("taints") or () if taint.get("effect") in _HARD_EFFECTS)
     return Device(
-        id=DeviceId(*pool, intern_text(raw["name"])),
+        id=DeviceId(*pool, intern(raw["name"])),
         attributes={
-            intern_text(name): _ATTRIBUTES.of(attribute) for name, attribute in (raw.get("attributes") or {}).items()
+            intern(name): _ATTRIBUTES.of(attribute) for name, attribute in (raw.get("attributes") or {}).items()
         },
-        capacity={intern_text(name): str(capacity["value"]) for name, capacity in (raw.get("capacity") or {}).items()},
+        capacity={intern(name): str(capacity["value"]) for name, capacity in (raw.get("capacity") or {}).items()},
         problem=_other_field(raw, _PLAIN_DEVICE) or next(taints, ""),
     )
 
@@ -63,7 +59,7 @@ def decode_taint_rule(raw: _Raw) -> tuple[DeviceId, ...]:
     selector = raw["spec"].get("deviceSelector")
     if selector is None or raw["spec"]["taint"].get("effect") not in _HARD_EFFECTS:
         return ()
-    return (DeviceId(*(intern_text(selector.get(part) or "") for part in ("driver", "pool", "device"))),)
+    return (DeviceId(*(intern(selector.get(part) or "") for part in ("driver", "pool", "device"))),)
 
 
 def decode_claim_template(raw: _Raw) -> ClaimSpec:
@@ -83,10 +79,10 @@ def decode_resource_claim(raw: _Raw) -> ResourceClaim:
     owners = (
         reference.get("uid") for reference in raw["metadata"].get("ownerReferences") or () if reference["kind"] == "Pod"
     )
-    owner = intern_text(next(owners, "") or "")
+    owner = intern(next(owners, "") or "")
     return ResourceClaim(
         spec=_SPECS.of(raw["spec"].get("devices") or {}),
-        devices=tuple(DeviceId(*map(intern_text, parts)) for parts in taken),
+        devices=tuple(DeviceId(*map(intern, parts)) for parts in taken),
         owner=owner if all(consumer.get("uid") == owner for consumer in status.get("reservedFor") or ()) else "",
         deleted_at=unix_seconds_or_none(raw["metadata"].get("deletionTimestamp")),
     )
@@ -103,7 +99,7 @@ def _spec(raw: _Raw) -> ClaimSpec:
             return ClaimSpec(problem=other)
         if (mode := exactly.get("allocationMode") or "ExactCount") not in {"ExactCount", "All"}:
             return ClaimSpec(problem=f"allocationMode {mode}")
-        selection = Selection(intern_text(exactly["deviceClassName"]), _selectors(exactly))
+        selection = Selection(intern(exactly["deviceClassName"]), _selectors(exactly))
         requests.append((selection, None if mode == "All" else max(1, int(exactly.get("count") or 1))))
     return ClaimSpec(tuple(requests))
 

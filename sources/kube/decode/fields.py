@@ -1,9 +1,9 @@
 """Parts that the decoders share: errors, caching, times, quantities, selectors, volumes and scheduling constraints."""
 
-import sys
 from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
+from sys import intern
 from typing import Any, Final, NamedTuple
 
 import orjson
@@ -149,21 +149,16 @@ class ListDecoder[T]:
 
 
 def _labels(raw: dict[str, str]) -> dict[str, str]:
-    return {intern_text(key): intern_text(value) for key, value in raw.items()}
+    return {intern(key): intern(value) for key, value in raw.items()}
 
 
 _LABELS: Final = DecodeCache(_labels)
 _NO_LABELS: Final[dict[str, str]] = {}
 
 
-def intern_text(text: str) -> str:
-    """Intern a string that many objects carry, such as a namespace or node name."""
-    return sys.intern(text)
-
-
 def intern_or_none(text: str | None) -> str | None:
     """Intern a string, or return None if it is empty or absent."""
-    return sys.intern(text) if text else None
+    return intern(text) if text else None
 
 
 @lru_cache(maxsize=256)
@@ -177,17 +172,13 @@ def labels_of(raw: dict[str, str] | None) -> dict[str, str]:
     return _LABELS.of(raw) if raw else _NO_LABELS
 
 
+@lru_cache(maxsize=256)  # a pod is often created, bound and started in one second, and then keeps one float for all
 def unix_seconds(text: str) -> float:
     """Convert a timestamp such as `2026-03-01T12:00:00Z` to Unix seconds. Fractions of a second are allowed.
 
     Raises:
         TypeError, ValueError: it is not such a time.
     """
-    return _parse_time(text)
-
-
-@lru_cache(maxsize=256)  # a pod is often created, bound and started in one second, and then keeps one float for all
-def _parse_time(text: str) -> float:
     moment = datetime.fromisoformat(text)
     if moment.tzinfo is None:
         moment = moment.replace(tzinfo=UTC)  # the API always writes Z; a time without a zone can only be meant as UTC
@@ -196,7 +187,7 @@ def _parse_time(text: str) -> float:
 
 def unix_seconds_or_none(text: str | None) -> float | None:
     """Convert a timestamp to Unix seconds, or return None if it is absent, null or empty."""
-    return _parse_time(text) if text else None
+    return unix_seconds(text) if text else None
 
 
 def rfc3339(seconds: float) -> str:
@@ -230,15 +221,11 @@ def label_selector(raw: _Raw | None) -> LabelSelector | None:
     """Decode a label selector, or return None if it is absent.
 
     An absent selector matches nothing, whereas an empty one matches everything.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: it is malformed or has an operator we do not know.
     """
     if raw is None:
         return None
     exact = tuple(
-        Requirement(intern_text(key), Operator.IN, (intern_text(value),))
-        for key, value in (raw.get("matchLabels") or {}).items()
+        Requirement(intern(key), Operator.IN, (intern(value),)) for key, value in (raw.get("matchLabels") or {}).items()
     )
     return LabelSelector(exact + _requirements(raw.get("matchExpressions")))
 
@@ -247,9 +234,6 @@ def node_terms(raw: _Raw | None) -> tuple[NodeSelectorTerm, ...] | None:
     """Decode the terms of a NodeSelector, or return None if it is absent.
 
     An absent selector matches every node, whereas one without terms matches no node.
-
-    Raises:
-        The same errors as `label_selector`.
     """
     if raw is None:
         return None
@@ -260,17 +244,13 @@ def node_terms(raw: _Raw | None) -> tuple[NodeSelectorTerm, ...] | None:
 
 
 def topology_terms(raw: list[_Raw] | None) -> tuple[NodeSelectorTerm, ...] | None:
-    """Return a StorageClass's `allowedTopologies` as `In` terms, or None if it allows every node.
-
-    Raises:
-        The same errors as `label_selector`.
-    """
+    """Return a StorageClass's `allowedTopologies` as `In` terms, or None if it allows every node."""
     if not raw:
         return None
     return tuple(
         NodeSelectorTerm(
             tuple(
-                Requirement(intern_text(expression["key"]), Operator.IN, tuple(map(intern_text, expression["values"])))
+                Requirement(intern(expression["key"]), Operator.IN, tuple(map(intern, expression["values"])))
                 for expression in term.get("matchLabelExpressions") or ()
             )
         )
@@ -281,9 +261,9 @@ def topology_terms(raw: list[_Raw] | None) -> tuple[NodeSelectorTerm, ...] | Non
 def _requirements(raw: list[_Raw] | None) -> tuple[Requirement, ...]:
     return tuple(
         Requirement(
-            intern_text(expression["key"]),
+            intern(expression["key"]),
             Operator(expression["operator"]),
-            tuple(map(intern_text, expression.get("values") or ())),
+            tuple(map(intern, expression.get("values") or ())),
         )
         for expression in raw or ()
     )
@@ -313,11 +293,7 @@ def driver_of(provisioner: str | None) -> str | None:
 
 
 def disk_of(source: Mapping[str, Any]) -> Attachment | None:
-    """Return the disk behind an attachable in-tree volume, or None for any other volume.
-
-    Raises:
-        KeyError, TypeError: malformed.
-    """
+    """Return the disk behind an attachable in-tree volume, or None for any other volume."""
     for member, migrated in IN_TREE_SOURCES.items():
         if member in source:
             return Attachment(migrated.driver, str(source[member][migrated.identity]))
@@ -332,11 +308,7 @@ def in_tree_source(disk: Attachment) -> dict[str, Any]:
 
 
 def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) -> Constraints:
-    """Return the pod's scheduling constraints. Identical pods share the result.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
-    """
+    """Return the pod's scheduling constraints. Identical pods share the result."""
     affinity = spec.get("affinity")
     spread = spec.get("topologySpreadConstraints")
     return _CONSTRAINTS.of(
@@ -356,11 +328,7 @@ def has_soft_spread(spec: _Raw) -> bool:
 
 
 def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
-    """Return only the constraints that exclude other pods: required anti-affinity and host ports.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
-    """
+    """Return only the constraints that exclude other pods: required anti-affinity and host ports."""
     anti = (spec.get("affinity") or {}).get("podAntiAffinity")
     ports = _host_ports(spec)
     terms = anti and anti.get(_REQUIRED)
@@ -369,11 +337,16 @@ def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
     return _CONSTRAINTS.of(None, None, [{"podAntiAffinity": {_REQUIRED: terms}}, namespace], [None, None], ports, [])
 
 
-def _host_ports(spec: _Raw) -> list[_Raw]:
-    """Return the host ports used by a pod's containers and sidecars."""
-    running = spec["containers"]
+def running_containers(spec: _Raw) -> list[_Raw]:
+    """Return a pod's containers and sidecars."""
+    running: list[_Raw] = spec["containers"]
     if init := spec.get("initContainers"):
-        running = [*running, *(container for container in init if container.get("restartPolicy") == "Always")]
+        return [*running, *(container for container in init if container.get("restartPolicy") == "Always")]
+    return running
+
+
+def _host_ports(spec: _Raw) -> list[_Raw]:
+    running = running_containers(spec)
     return [port for container in running for port in container.get("ports") or () if port.get("hostPort")]
 
 
@@ -408,7 +381,7 @@ def _decode_constraints(
     affinity = affinity_in[0] or {}
     namespace = affinity_in[1]
     return Constraints(
-        node_selector=tuple((intern_text(key), intern_text(value)) for key, value in (node_selector or {}).items()),
+        node_selector=tuple((intern(key), intern(value)) for key, value in (node_selector or {}).items()),
         node_terms=node_terms((affinity.get("nodeAffinity") or {}).get(_REQUIRED)),
         tolerations=tuple(_toleration(toleration) for toleration in tolerations or ()),
         affinity=_pod_terms(affinity.get("podAffinity"), namespace),

@@ -13,11 +13,7 @@ _DISRUPTED: Final = "DisruptionTarget"
 
 
 def decode_job_state(raw: _Raw) -> JobState:
-    """Read a Job's state, with the API server's defaults.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a Job's state, with the API server's defaults."""
     meta = raw["metadata"]
     spec = raw["spec"]
     status = raw.get("status") or {}

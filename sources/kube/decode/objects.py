@@ -1,6 +1,7 @@
 """Decoders for nodes, namespaces, Services, PodDisruptionBudgets, storage objects and pod groups."""
 
 from collections.abc import Iterator, Mapping
+from sys import intern
 from typing import Any, Final, NamedTuple
 
 from policies.values.cluster import Namespace, Node, NodeCondition, Pdb, Taint
@@ -24,7 +25,6 @@ from sources.kube.decode.fields import (
     disk_of,
     driver_of,
     intern_or_none,
-    intern_text,
     label_selector,
     labels_of,
     node_terms,
@@ -39,11 +39,7 @@ _KUBELET_CONDITIONS: Final = frozenset({"MemoryPressure", "DiskPressure", "PIDPr
 
 
 def decode_node(raw: _Raw) -> Node:
-    """Read a node.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a node."""
     metadata = raw["metadata"]
     spec = raw.get("spec") or {}
     status = raw.get("status") or {}
@@ -54,7 +50,7 @@ def decode_node(raw: _Raw) -> Node:
     ready = next(ready_conditions, None)
     allocatable = resources(status.get("allocatable"))
     return Node(
-        name=intern_text(metadata["name"]),
+        name=intern(metadata["name"]),
         uid=metadata.get("uid") or "",
         labels=labels_of(metadata.get("labels")),
         annotations=relevant_annotations(metadata.get("annotations")),
@@ -67,7 +63,7 @@ def decode_node(raw: _Raw) -> Node:
         cordoned=bool(spec.get("unschedulable")),
         ready=ready is not None,
         ready_since=None if ready is None else unix_seconds_or_none(ready.get("lastTransitionTime")),
-        declared_features=tuple(map(intern_text, status.get("declaredFeatures") or ())),
+        declared_features=tuple(map(intern, status.get("declaredFeatures") or ())),
         terminating=metadata.get("deletionTimestamp") is not None,
         created_at=unix_seconds(metadata["creationTimestamp"]),
         conditions=tuple(_node_condition(condition) for condition in conditions if _is_notable(condition)),
@@ -96,28 +92,21 @@ def _is_notable(condition: _Raw) -> bool:
 
 def _node_condition(raw: _Raw) -> NodeCondition:
     since = unix_seconds_or_none(raw.get("lastTransitionTime"))
-    return NodeCondition(intern_text(raw["type"]), intern_text(raw["status"]), since)
+    return NodeCondition(intern(raw["type"]), intern(raw["status"]), since)
 
 
 def decode_device_class(raw: _Raw) -> tuple[str, ...]:
     """Return the resource names that pods can use to request devices of a DeviceClass.
 
     Every class has an implicit name, and may also declare an `extendedResourceName`.
-
-    Raises:
-        KeyError, TypeError, AttributeError: the object is malformed.
     """
     implicit = f"deviceclass.resource.kubernetes.io/{raw['metadata']['name']}"
     declared = (raw.get("spec") or {}).get("extendedResourceName")
-    return (implicit, intern_text(declared)) if declared else (implicit,)
+    return (implicit, intern(declared)) if declared else (implicit,)
 
 
 def decode_namespace(raw: _Raw) -> Namespace:
-    """Read a namespace.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a namespace."""
     metadata = raw["metadata"]
     annotations = relevant_annotations(metadata.get("annotations"))
     terminating = bool(metadata.get("deletionTimestamp"))
@@ -126,16 +115,12 @@ def decode_namespace(raw: _Raw) -> Namespace:
 
 
 def decode_service(raw: _Raw) -> Service:
-    """Read a Service. One of the type ExternalName selects no pod, whatever its selector says.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a Service. One of the type ExternalName selects no pod, whatever its selector says."""
     metadata = raw["metadata"]
     spec = raw.get("spec") or {}
     selector = None if spec.get("type") == "ExternalName" else spec.get("selector")
     return Service(
-        namespace=intern_text(metadata["namespace"]),
+        namespace=intern(metadata["namespace"]),
         name=metadata["name"],
         selector=tuple(sorted(labels_of(selector).items())),
         local="Local" in {spec.get("externalTrafficPolicy"), spec.get("internalTrafficPolicy")},
@@ -143,11 +128,7 @@ def decode_service(raw: _Raw) -> Service:
 
 
 def decode_pdb(raw: Mapping[str, Any]) -> Pdb:
-    """Read a PDB. The allowed disruptions are unknown if its status is for an older generation.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a PDB. The allowed disruptions are unknown if its status is for an older generation."""
     metadata = raw["metadata"]
     spec = raw.get("spec") or {}
     status = raw.get("status") or {}
@@ -155,7 +136,7 @@ def decode_pdb(raw: Mapping[str, Any]) -> Pdb:
     failure = _pdb_sync_failure(status)
     allowed = status.get("disruptionsAllowed") if current and not failure else None
     return Pdb(
-        namespace=intern_text(metadata["namespace"]),
+        namespace=intern(metadata["namespace"]),
         name=metadata["name"],
         selector=label_selector(spec.get("selector")),
         disruptions_allowed=None if allowed is None else int(allowed),
@@ -194,20 +175,16 @@ _NO_PROVISIONER: Final = "kubernetes.io/no-provisioner"
 
 
 def decode_claim(raw: _Raw) -> Claim:
-    """Decode a PersistentVolumeClaim.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Decode a PersistentVolumeClaim."""
     metadata = raw["metadata"]
     spec = raw.get("spec") or {}
     return Claim(
-        namespace=intern_text(metadata["namespace"]),
+        namespace=intern(metadata["namespace"]),
         name=metadata["name"],
         volume=spec.get("volumeName") or None,
         node=intern_or_none((metadata.get("annotations") or {}).get(_SELECTED_NODE)),
         storage_class=intern_or_none(spec.get("storageClassName")),
-        access_modes=frozenset(map(intern_text, spec.get("accessModes") or ())),
+        access_modes=frozenset(map(intern, spec.get("accessModes") or ())),
         owners=frozenset(
             reference["uid"] for reference in metadata.get("ownerReferences") or () if reference["kind"] == "Pod"
         ),
@@ -216,11 +193,7 @@ def decode_claim(raw: _Raw) -> Claim:
 
 
 def decode_volume(raw: _Raw) -> Volume:
-    """Decode a PersistentVolume.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Decode a PersistentVolume."""
     spec = raw["spec"]
     terms = node_terms((spec.get("nodeAffinity") or {}).get("required"))
     disk = _attached(spec)
@@ -247,7 +220,7 @@ def _with_zone_labels(
     places = tuple(
         Requirement(key, Operator.IN, parts)
         for label, key in _ZONE_LABELS.items()
-        if all(parts := tuple(intern_text(labels.get(label, "")).split(_BETWEEN_ZONES)))
+        if all(parts := tuple(intern(labels.get(label, "")).split(_BETWEEN_ZONES)))
     )
     if not places:
         return terms
@@ -276,13 +249,9 @@ def _is_one_node(term: NodeSelectorTerm) -> bool:
 
 
 def decode_storage_class(raw: _Raw) -> StorageClass:
-    """Read a storage class.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a storage class."""
     return StorageClass(
-        name=intern_text(raw["metadata"]["name"]),
+        name=intern(raw["metadata"]["name"]),
         waits_for_first_consumer=raw.get("volumeBindingMode") == "WaitForFirstConsumer",
         allowed_topologies=topology_terms(raw.get("allowedTopologies")),
         driver=driver_of(raw.get("provisioner")),
@@ -291,29 +260,21 @@ def decode_storage_class(raw: _Raw) -> StorageClass:
 
 
 def decode_csi_node(raw: _Raw) -> CsiNode:
-    """Read a node's CSI drivers and the attach limits of those that report one.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a node's CSI drivers and the attach limits of those that report one."""
     drivers = (raw.get("spec") or {}).get("drivers") or ()
-    counts = {intern_text(driver["name"]): (driver.get("allocatable") or {}).get("count") for driver in drivers}
+    counts = {intern(driver["name"]): (driver.get("allocatable") or {}).get("count") for driver in drivers}
     return CsiNode(
-        name=intern_text(raw["metadata"]["name"]),
+        name=intern(raw["metadata"]["name"]),
         attachable={driver: int(count) for driver, count in counts.items() if count is not None},
         drivers=frozenset(counts),
     )
 
 
 def decode_csi_driver(raw: _Raw) -> CsiDriver:
-    """Read whether scheduling requires a driver on the node, and whether the driver tracks storage capacity.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read whether scheduling requires a driver on the node, and whether the driver tracks storage capacity."""
     spec = raw.get("spec") or {}
     return CsiDriver(
-        name=intern_text(raw["metadata"]["name"]),
+        name=intern(raw["metadata"]["name"]),
         needed=bool(spec.get("preventPodSchedulingIfMissing")),
         finite=bool(spec.get("storageCapacity")),
     )
@@ -323,15 +284,12 @@ def decode_volume_attachment(raw: _Raw) -> VolumeAttachment:
     """Decode a VolumeAttachment.
 
     `volume` is empty for an inline volume, which is not counted.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec = raw["spec"]
     return VolumeAttachment(
         name=raw["metadata"]["name"],
-        node=intern_text(spec["nodeName"]),
-        driver=intern_text(spec["attacher"]),
+        node=intern(spec["nodeName"]),
+        driver=intern(spec["attacher"]),
         volume=spec["source"].get("persistentVolumeName") or "",
     )
 
@@ -371,9 +329,6 @@ def groups_of(
 
     This supports native groups (`spec.schedulingGroup` since 1.36, `spec.workloadRef` in 1.35), LeaderWorkerSet,
     JobSet, Kueue's groups of plain pods, scheduler-plugins, Volcano and Koordinator.
-
-    Raises:
-        KeyError, TypeError, AttributeError: a reference is malformed.
     """
     native = _native_group_name(spec)
     if native is None and _GROUP_LABELS.keys().isdisjoint(labels) and _GROUP_LABELS.keys().isdisjoint(annotations):
@@ -426,9 +381,6 @@ def decode_pod_group(raw: _Raw) -> Group:
     `disruptionMode` is a string in 1.36 (`Pod`, `PodGroup`) and an object in later versions (`single`, `all`). If it is
     absent, members may be disrupted one at a time. Bayplan does not evaluate parent groups or topology constraints, so
     the minimum size of a group that has either is unknown.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec = raw["spec"]
     mode = spec.get("disruptionMode")
@@ -446,11 +398,7 @@ def decode_pod_group(raw: _Raw) -> Group:
 
 
 def decode_coscheduled(raw: _Raw) -> Group:
-    """Read a PodGroup of scheduler-plugins.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Read a PodGroup of scheduler-plugins."""
     metadata = raw["metadata"]
     minimum = (raw.get("spec") or {}).get("minMember")
     return Group(

@@ -7,11 +7,11 @@ This code runs for every pod in the cluster, so it uses plain loops: calling `an
 
 import posixpath
 import re
-import sys
 from collections.abc import Mapping
 from copy import copy
 from dataclasses import fields, make_dataclass
 from functools import cache
+from sys import intern
 from typing import Any, Final
 
 from policies.values.cluster import LISTS_OF
@@ -30,11 +30,11 @@ from sources.kube.decode.fields import (
     disk_of,
     has_soft_spread,
     intern_or_none,
-    intern_text,
     labels_of,
     pod_constraints,
     repelling_constraints,
     resources,
+    running_containers,
     shared_seconds,
     unix_seconds,
     unix_seconds_or_none,
@@ -42,7 +42,7 @@ from sources.kube.decode.fields import (
 from sources.kube.decode.images import decode_version
 from sources.kube.decode.objects import groups_of
 from sources.kube.decode.probes import decode_start_allowance
-from sources.kube.decode.requests import _deferred_growth, _requests_and_parts, handed_out
+from sources.kube.decode.requests import deferred_growth, handed_out, requests_and_parts
 from sources.kube.preferred_terms import without_preference
 
 _Raw = Mapping[str, Any]
@@ -71,11 +71,7 @@ STATUS_LISTS: Final[Mapping[Role, str]] = {
 
 
 def decode_pod(raw: _Raw) -> Pod:
-    """Decode a pod with every field that a rule or safety check uses.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Decode a pod with every field that a rule or safety check uses."""
     metadata = raw["metadata"]
     spec = raw["spec"]
     status = raw.get("status") or _EMPTY
@@ -86,7 +82,7 @@ def decode_pod(raw: _Raw) -> Pod:
         spec = without_preference(spec)
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.soft_spread = has_soft_spread(spec)
-    running = _running_containers(spec)
+    running = running_containers(spec)
     _read_signs(pod, metadata, running)
     pod.floating_tag, pod.version = decode_version(spec, status)
     pod.host_network = bool(spec.get("hostNetwork"))
@@ -132,16 +128,9 @@ def _read_write_access(pod: Any, volumes: list[_Raw], spec: _Raw) -> None:  # no
         if not (only_read.get(volume.get("name", "")) or (volume[source] or _EMPTY).get("readOnly")):
             written.append(_claim(volume, pod.name))
             if source in _SHARES:
-                pod.writable_shares += (intern_text(volume["name"]),)
+                pod.writable_shares += (intern(volume["name"]),)
     if len(written) < len(volumes):
         pod.read_only_claims = tuple(claim for claim in pod.claims if claim not in written)
-
-
-def _running_containers(spec: _Raw) -> list[_Raw]:
-    running: list[_Raw] = spec["containers"]
-    if init := spec.get("initContainers"):
-        return [*running, *(container for container in init if container.get("restartPolicy") == "Always")]
-    return running
 
 
 def _limits(running: list[_Raw], spec: _Raw, status: _Raw) -> Resources:
@@ -215,11 +204,7 @@ _SIGNS: Final = DecodeCache(_find_signs)
 
 
 def decode_lean_pod(raw: _Raw) -> Pod:
-    """Decode only the fields that the extender needs: no annotations or volumes, and few constraints.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Decode only the fields that the extender needs: no annotations or volumes, and few constraints."""
     pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
     if pod.priority < 0 and (pod.pauses or _grace(raw["metadata"], raw["spec"]) == 0):
         return decode_pod(raw)  # it may be a placeholder, which its annotations and volumes decide
@@ -228,11 +213,7 @@ def decode_lean_pod(raw: _Raw) -> Pod:
 
 
 def decode_lean_pod_with_constraints(raw: _Raw) -> Pod:
-    """Decode what `decode_lean_pod` does, and all constraints, hard and soft.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Decode what `decode_lean_pod` does, and all constraints, hard and soft."""
     pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
     if pod.priority < 0:
         return decode_pod(raw)  # it may be a placeholder
@@ -241,11 +222,7 @@ def decode_lean_pod_with_constraints(raw: _Raw) -> Pod:
 
 
 def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
-    """Decode what `decode_lean_pod` does, and the fields that tell whether the pod can ever move.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Decode what `decode_lean_pod` does, and the fields that tell whether the pod can ever move."""
     metadata = raw["metadata"]
     spec = raw["spec"]
     status = raw.get("status") or _EMPTY
@@ -263,7 +240,7 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     scheduled = conditions.get("PodScheduled")
     ready = conditions.get("Ready")
     pod = _PodDraft(
-        namespace=sys.intern(metadata["namespace"]),
+        namespace=intern(metadata["namespace"]),
         name=metadata["name"],
         uid=metadata["uid"],
         labels=labels_of(metadata.get("labels")),
@@ -276,8 +253,8 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
         pod.owner = _adopter(pod.labels, metadata)
     pod.node = intern_or_none(spec.get("nodeName"))
     if nominated_node := status.get("nominatedNodeName"):
-        pod.nominated_node = sys.intern(nominated_node)
-    pod.scheduler_name = sys.intern(spec.get("schedulerName") or "default-scheduler")
+        pod.nominated_node = intern(nominated_node)
+    pod.scheduler_name = intern(spec.get("schedulerName") or "default-scheduler")
     pod.phase = _phase(status.get("phase") or Phase.PENDING)
     pod.ready = ready is not None and ready.get("status") == "True"
     pod.created_at = unix_seconds(metadata["creationTimestamp"])
@@ -292,18 +269,18 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
         pod.unschedulable_since = None if only_waits else _since(scheduled, "False")
     pod.terminating = metadata.get("deletionTimestamp") is not None
     pod.priority = int(spec.get("priority") or 0)
-    pod.priority_class = sys.intern(spec.get("priorityClassName") or "")
+    pod.priority_class = intern(spec.get("priorityClassName") or "")
     pod.preempts = spec.get("preemptionPolicy") != "Never"
     if pod.priority < 0:
         containers = (*spec["containers"], *(spec.get("initContainers") or ()))
         images = (container.get("image") or "" for container in containers)
         pod.pauses = bool(containers) and all(map(_PAUSE_IMAGE.search, images))
-    pod.requests, pod.request_parts = _requests_and_parts(spec, status)
+    pod.requests, pod.request_parts = requests_and_parts(spec, status)
     if "resourceClaims" in spec or "extendedResourceClaimStatus" in status:
         pod.devices = _devices(spec, status)
     resize = conditions.get("PodResizePending")
     if (resize.get("reason") if resize else status.get("resize")) == "Deferred" and pod.node:
-        pod.deferred = _deferred_growth(pod.requests, spec, status)
+        pod.deferred = deferred_growth(pod.requests, spec, status)
     return pod
 
 
@@ -343,11 +320,7 @@ def _frozen(draft: Any) -> Pod:  # noqa: ANN401  # a `_PodDraft`
 
 
 def controller_of(metadata: _Raw) -> Owner | None:
-    """Return an object's controlling owner, or None. Objects with the same owner share the result.
-
-    Raises:
-        KeyError, TypeError, AttributeError: a reference is malformed.
-    """
+    """Return an object's controlling owner, or None. Objects with the same owner share the result."""
     for reference in metadata.get("ownerReferences") or ():
         if reference.get("controller"):
             return _OWNERS.of(
@@ -383,14 +356,14 @@ def decode_device_claims(spec: _Raw, status: _Raw) -> tuple[DeviceClaim, ...]:
     }
     claims = tuple(
         DeviceClaim(
-            intern_text(claim["name"]),
-            intern_text(claim.get("resourceClaimTemplateName") or ""),
-            intern_text(claim.get("resourceClaimName") or made.get(claim["name"]) or ""),
+            intern(claim["name"]),
+            intern(claim.get("resourceClaimTemplateName") or ""),
+            intern(claim.get("resourceClaimName") or made.get(claim["name"]) or ""),
         )
         for claim in spec.get("resourceClaims") or ()
     )
     extended = (status.get("extendedResourceClaimStatus") or _EMPTY).get("resourceClaimName")
-    return (*claims, DeviceClaim("", claim=intern_text(extended))) if extended else claims
+    return (*claims, DeviceClaim("", claim=intern(extended))) if extended else claims
 
 
 def _since(condition: _Raw | None, status: str) -> float | None:
@@ -453,7 +426,7 @@ _NODE_VOLUMES: Final = DecodeCache(_decode_node_volumes)
 def _node_volume(volume: _Raw, paths: list[str]) -> NodeVolume:
     empty_dir = volume.get("emptyDir") or {}
     return NodeVolume(
-        name=intern_text(volume["name"]),
+        name=intern(volume["name"]),
         host_path="hostPath" in volume,
         memory=empty_dir.get("medium") == "Memory",
         size_limit=whole(empty_dir.get("sizeLimit") or 0) or None,  # the kubelet takes 0 as no limit
@@ -472,11 +445,7 @@ def _claim(volume: _Raw, pod: str) -> str | None:
 
 
 def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
-    """Return the details of a bound pod, or None if it is Ready and has never restarted.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
-    """
+    """Return the details of a bound pod, or None if it is Ready and has never restarted."""
     ready = ready and status.get("phase") == "Running"  # the condition can outlive a pod that has failed
     if ready and not _has_restarted(status):
         return None
@@ -489,7 +458,7 @@ def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
     if ready:
         return _WHILE_READY.of(containers)
     return PodHealth(
-        state=intern_text(status.get("reason") or ""),
+        state=intern(status.get("reason") or ""),
         containers=_containers(containers),
         conditions=tuple(map(_condition, status.get("conditions") or ())),
     )
@@ -519,9 +488,7 @@ def _container_state(role: Role, raw: _Raw) -> list[Any] | None:
 
 def _containers(states: list[list[Any]]) -> tuple[ContainerHealth, ...]:
     return tuple(
-        ContainerHealth(
-            role=role, restarts=restarts, state=intern_text(state), exit_code=exit_code, out_of_memory=killed
-        )
+        ContainerHealth(role=role, restarts=restarts, state=intern(state), exit_code=exit_code, out_of_memory=killed)
         for role, restarts, state, exit_code, killed in states
     )
 
@@ -531,8 +498,8 @@ _WHILE_READY: Final = DecodeCache(lambda states: PodHealth(containers=_container
 
 def _condition(raw: _Raw) -> PodCondition:
     return PodCondition(
-        type=intern_text(raw["type"]),
-        status=intern_text(raw.get("status") or ""),
-        cause=intern_text(raw.get("reason") or ""),
+        type=intern(raw["type"]),
+        status=intern(raw.get("status") or ""),
+        cause=intern(raw.get("reason") or ""),
         since=unix_seconds_or_none(raw.get("lastTransitionTime")),
     )

@@ -36,10 +36,11 @@ def pod_requests(spec: _Raw, status: _Raw) -> Resources:
     Raises:
         QuantityError, KeyError, TypeError, AttributeError: a part is malformed.
     """
-    return _requests_and_parts(spec, status)[0]
+    return requests_and_parts(spec, status)[0]
 
 
-def _requests_and_parts(spec: _Raw, status: _Raw) -> tuple[Resources, RequestParts]:
+def requests_and_parts(spec: _Raw, status: _Raw) -> tuple[Resources, RequestParts]:
+    """Return what `pod_requests` does, and the parts from which a replacement's requests follow."""
     init = spec.get("initContainers")
     init_statuses = status.get("initContainerStatuses")
     return _REQUESTS.of(
@@ -80,7 +81,7 @@ def _resize_is_infeasible(status: _Raw) -> bool:
     return status.get("resize") == "Infeasible"  # before Kubernetes 1.33
 
 
-def _deferred_growth(requests: Resources, spec: _Raw, status: _Raw) -> Resources | None:
+def deferred_growth(requests: Resources, spec: _Raw, status: _Raw) -> Resources | None:
     """Return what a deferred resize adds. The kubelet's answer may outlast a resize that was withdrawn."""
     held = pod_requests(spec, {**status, "resize": "Infeasible"})  # which counts only what the kubelet has granted
     growth = {name: more for name in (CPU, MEMORY) if (more := requests[name] - held[name]) > 0}

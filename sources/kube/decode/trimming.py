@@ -128,7 +128,7 @@ _JOB: Final = {
         "completionTime active succeeded failed terminating uncountedTerminatedPods", conditions=[_keep("type status")]
     ),
 }
-# The whole ledger is listed every minute, and only the few records with a new resource version are decoded.
+# All EvictionRecords are listed every minute, and only the few with a new resource version are decoded.
 _RECORD: Final[Fields] = {"metadata": _METADATA, "spec": msgspec.Raw, "status": msgspec.Raw}
 KEPT: Final[Mapping[str, Fields]] = {
     "Pod": _POD,

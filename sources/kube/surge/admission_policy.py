@@ -1,4 +1,4 @@
-"""Finds out whether this release's fence limits the patches of a surge, and whether Cilium runs."""
+"""Finds out whether this release's admission policy limits the patches of a surge, and whether Cilium runs."""
 
 from collections.abc import Mapping
 from typing import Any, Final
@@ -17,7 +17,7 @@ _SECONDS: Final = 5.0
 
 
 def is_extended(admission_policy: Mapping[str, Any] | None) -> bool:
-    """Return whether a ValidatingAdmissionPolicy says that it is the extended fence."""
+    """Return whether a ValidatingAdmissionPolicy is marked as `extended`."""
     return (
         admission_policy is not None
         and (admission_policy["metadata"].get("annotations") or {}).get(_KIND) == "extended"
@@ -25,7 +25,7 @@ def is_extended(admission_policy: Mapping[str, Any] | None) -> bool:
 
 
 def has_current_admission_policy(api: KubeApi) -> bool:
-    """Return whether the extended fence is installed. The right to read it comes with it.
+    """Return whether the extended admission policy is installed. The right to read it comes with it.
 
     Raises:
         ApiError: it could not be read.

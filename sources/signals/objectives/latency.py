@@ -63,7 +63,7 @@ _KUBELETS_NOT_SCRAPED: Final = (
 
 
 class LatencyReader:
-    """A `ObjectiveReader` for Prometheus. It remembers where the histograms are, but no samples."""
+    """An `ObjectiveReader` for Prometheus. It remembers where the histograms are, but no samples."""
 
     def __init__(self, policy: Policy, source: SampleSource, runner: QueryRunner) -> None:
         self._policy = policy

@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from policies.objectives.latency_objectives import WorkloadObjective, WorkloadObjectives
 from policies.values.pods import Pod
-from sources.prometheus.columns import ColumnarSeries
+from sources.prometheus.columns import labels_in
 from sources.prometheus.responses import Series
 from sources.signals.grids import Labels, without_port
 from sources.signals.objectives.latency_queries import (
@@ -55,7 +55,7 @@ class _Ownership(NamedTuple):
 
 def check_owners(answer: Sequence[Series], histogram: PodMetric, workload_objectives: WorkloadObjectives) -> _Ownership:
     """Judge the answer to `PodMetric.sampled_at`."""
-    all_labels = _labels_in(answer)
+    all_labels = labels_in(answer)
     label_names = set[str]().union(*all_labels) - set(histogram.labels)
     namespace_label, pod_label = histogram.labels
     pod_names = [f"{labels.get(namespace_label)}/{labels.get(pod_label)}" for labels in all_labels]
@@ -78,13 +78,6 @@ def check_owners(answer: Sequence[Series], histogram: PodMetric, workload_object
     sample_times = [series for series in answer if TARGET_MARK not in series.labels and len(series.values)]
     # Of a pod's several series, the last one counts.
     return _Ownership(sorted(sample_times, key=lambda series: series.values[-1]), doubts)
-
-
-def _labels_in(answer: Sequence[Series]) -> Sequence[Labels]:
-    """Return each series' labels without building the series, which takes long for thousands of pods."""
-    if isinstance(answer, ColumnarSeries) and answer.columns is not None:
-        return answer.columns.labels
-    return [series.labels for series in answer]
 
 
 def _all_are_seen(workload: WorkloadObjective, seen: Mapping[str, object]) -> bool:

@@ -28,7 +28,8 @@ from sources.signals import queries
 from sources.signals.grids import SampleTable
 from sources.signals.objectives.latency_pacing import PacedObjectiveReader
 from sources.signals.objectives.latency_readings import Reading
-from sources.signals.prometheus.reader import NODE_FIELDS, PrometheusReader, QueryRound
+from sources.signals.prometheus.reader import PrometheusReader
+from sources.signals.prometheus.rounds import NODE_FIELDS, QueryRound
 from sources.signals.promql.screening_queries import Screen, lighter_form, screens_of
 from sources.signals.queries import RunQuery, age_as_timestamp, suppress_refusal
 from sources.signals.reader import NO_SERIES

@@ -23,8 +23,8 @@ from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
 from sources.signals.objectives.latency_queries import any_of, title_of
 from sources.signals.prometheus.calm_nodes import ScreeningReader
 from sources.signals.prometheus.node_selectors import node_pattern
-from sources.signals.prometheus.reader import NODE_FIELDS, QueryRound
 from sources.signals.prometheus.resolvers import NameResolvers
+from sources.signals.prometheus.rounds import NODE_FIELDS, QueryRound
 from sources.signals.queries import (
     QueryFailure,
     RunQuery,

@@ -4,29 +4,24 @@ A failed query affects only its own signal and raises no exception.
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from functools import cached_property
 from typing import Final, Protocol
 
 import numpy as np
 
-from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_rate_windows
 from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.values.messages import RemarkCause, prefixed, with_cause
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, Undecided, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
-from sources.runtime import COLLECTOR, Clock, SystemClock
+from sources.runtime import Clock, SystemClock
 from sources.signals import background, queries
 from sources.signals.grids import (
-    Ages,
     NodeNameResolver,
-    ResolvedNames,
     SampleTable,
-    ages_of,
     align_to_step,
     grid_of,
-    tabulate,
 )
 from sources.signals.history import HistoryCache
 from sources.signals.objectives.latency import LatencyReader
@@ -35,35 +30,34 @@ from sources.signals.objectives.latency_readings import ObjectiveReader, Reading
 from sources.signals.prometheus.allocatable import share_of_allocatable
 from sources.signals.prometheus.node_selectors import on_sampled_nodes
 from sources.signals.prometheus.resolvers import NameResolvers
+from sources.signals.prometheus.rounds import NODE_FIELDS, TRACES, QueryRound
 from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
 from sources.signals.queries import (
     CLUSTER_LABELS,
     QueryFailure,
     QueryRunner,
     RunQuery,
+    SampleSource,
     ThreadedQueryRunner,
     describe_mixed_clusters,
     duplicate_objects_query,
     recent_labels_query,
     selectors,
 )
-from sources.signals.reader import NO_SERIES, HistoryScope, Inventory, InventoryProvider, QueryErrorLog
+from sources.signals.reader import NO_SERIES, HistoryScope, InventoryProvider, QueryErrorLog
+from sources.signals.sample_log import evaluation_times
 from sources.signals.stores import SignalStore, origin_key
 
-NODE_FIELDS: Final = ("node", "available", "cache", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
 _MAX_CLOCK_SKEW: Final = 10.0
 _POLL_PATIENCE: Final = 0.5  # seconds for which a poll may keep filling the history while fresh values wait
 _OLDEST_WORKLOADS: Final = 600.0  # seconds; the extender remembers for longer which pods have come and gone
-_IO_QUERIES: Final = (f"{IO}.node", f"{IO}.age")
 _SUMMED: Final = ("node", "pressure", "pod")
-_TRACES: Final = ".traces.pod"
 _POD_PRESSURE: Final = "cpu.pressure.pod"
 _THROTTLED: Final = "cpu.throttled.pod"
-_OF_PODS: Final = ("pod", "pod_age", "workload")
 
 
-class QuerySource(Protocol):
+class QuerySource(SampleSource, Protocol):
     """The part of `PrometheusSource` that readers use."""
 
     @property
@@ -71,69 +65,9 @@ class QuerySource(Protocol):
         """Return the most recent Date header."""
         ...
 
-    def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Run an instant query at the given time."""
-        ...
-
-    def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Run a range query over the given span."""
-        ...
-
     def close(self) -> None:
         """Close connections."""
         ...
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class QueryRound:
-    """The results of one batch of queries: a table or an error for each query name.
-
-    `carried` has the queries whose newest values are from an earlier read: its age, and the objects read since.
-    The queries in `incomplete` have both a table and an error, because the part for some nodes failed.
-    """
-
-    texts: dict[str, str]
-    tables: dict[str, SampleTable]
-    errors: dict[str, str]
-    times: Floats
-    carried: dict[str, tuple[float, Collection[str]]] = field(default_factory=dict)
-    incomplete: set[str] = field(default_factory=set)
-
-    def add(self, other: QueryRound) -> None:
-        """Add the results of other queries at the same times."""
-        self.texts.update(other.texts)
-        self.tables.update(other.tables)
-        self.errors.update(other.errors)
-        self.incomplete.update(other.incomplete)
-
-    def fail(self, names: Iterable[str], error: str) -> None:
-        """Replace some queries' results by an error."""
-        for name in names:
-            self.tables.pop(name, None)
-            self.errors[name] = error
-            self.incomplete.discard(name)
-
-    def fail_for(self, objects: Collection[str], name: str, error: str) -> None:
-        """Note that a second query for some objects failed. They become unmeasured, and the others keep their rows."""
-        table = self.tables[name]
-        self.tables[name] = table.only(set(table.objects).difference(objects))
-        self.errors[name] = error
-        self.incomplete.discard(name)
-
-    def has_failed(self, name: str) -> bool:
-        """Return whether a query got no whole answer. One without series is a fault of the set-up, and no failure."""
-        return self.errors.get(name, NO_SERIES) != NO_SERIES
-
-    def unread(self, resource: str, nodes: Collection[str]) -> set[str]:
-        """Return those of some nodes that a failed query for a resource has left unmeasured."""
-        names = (f"{resource}.{field}" for field in NODE_FIELDS)
-        failed = [self.tables.get(name) for name in names if self.has_failed(name) and not queries.is_optional(name)]
-        return {node for table in failed for node in set(nodes).difference(table.objects if table else ())}
-
-    def only_complete(self) -> QueryRound:
-        """Return the results without the tables that lack a part."""
-        tables = {name: table for name, table in self.tables.items() if name not in self.incomplete}
-        return replace(self, tables=tables, incomplete=set())
 
 
 class PrometheusReader:
@@ -283,7 +217,7 @@ class PrometheusReader:
         """Return pods' past usage of a resource, and the nodes that they ran on according to the series' labels."""
         self._adapt_windows(at)
         query = self._policy.signals.queries(resource).get("pod")
-        return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
+        return Traces() if query is None else self._read_traces(f"{resource}{TRACES}", query, at, span)
 
     def pod_pressure(self, at: float, *, span: float, limited: Collection[str] = ()) -> Traces:
         """Return pods' past CPU pressure, which kubelets export from Kubernetes 1.34 on."""
@@ -472,7 +406,7 @@ class PrometheusReader:
 
     def _times(self, at: float, span: float) -> Floats:
         step = self._policy.signals.step
-        return align_to_step(at, step) - step * np.arange(int(span / step + 1e-9), -1, -1, dtype=np.float64)
+        return evaluation_times(align_to_step(at, step), span=span, step=step)
 
     def _at(self, at: float) -> RunQuery:
         return lambda query: self._source.instant(query, at)
@@ -485,20 +419,7 @@ class PrometheusReader:
         resolver = self._resolvers()
         answers = self._asker.ask({name: queries.age_as_timestamp(name, query) for name, query in texts.items()}, ask)
         found = QueryRound(texts=texts, tables={}, errors={}, times=times)
-        resolved = ResolvedNames()
-        for name, answer in answers.items():
-            series = answer.answered if isinstance(answer, QueryFailure) else answer
-            if isinstance(answer, QueryFailure):
-                found.errors[name] = answer.words
-                # A missing node is merely unmeasured. But a missing pod would make its node's other pods look guilty.
-                if not (series and _is_of_nodes(name)):
-                    continue
-                found.incomplete.add(name)
-            with COLLECTOR.paused():
-                table = tabulate(series, resolver.of(name), times, resolved=resolved, merge=resolver.merges(name))
-            if table.trouble is None and not table.objects and _expected(name, resolver.inventory):
-                found.errors.setdefault(name, NO_SERIES)
-            found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
+        found.add_answers(answers, resolver)
         return found
 
     def _reported(self, found: QueryRound) -> QueryRound:
@@ -532,7 +453,7 @@ class PrometheusReader:
             failures=failures,
             lost="" if found.tables else next(iter(failures.values()), ""),
             rate_windows=self._windows,
-            borne=frozenset(found.incomplete).union(_failed_io_queries(found), filter(queries.is_optional, failures)),
+            borne=frozenset(found.incomplete).union(found.failed_io_queries(), filter(queries.is_optional, failures)),
         )
 
     def _readings(self, found: QueryRound, name: str, *, workloads: bool) -> ResourceReadings:
@@ -553,21 +474,7 @@ class PrometheusReader:
         )
 
     def _grid(self, found: QueryRound, name: str) -> Grid:
-        age = queries.age_name(name, found.texts)
-        ages = None
-        if age is not None:
-            ages = Ages(table=found.tables.get(age), stale_after=self._policy.signals.stale_after)
-        if name not in found.tables:
-            # A failed query with an age query stays verified: its nodes count as uncovered, as with stale values.
-            return Grid.empty(len(found.times), verified=ages is not None)
-        grid = grid_of(found.tables[name], ages)
-        return _carried(grid, *found.carried[name]) if name in found.carried else grid
-
-
-def _failed_io_queries(found: QueryRound) -> list[str]:
-    """Return the queries for IO that got no answer while other resources were read."""
-    has_others = any(_is_of_nodes(name) and name not in _IO_QUERIES for name in found.tables)
-    return [name for name in _IO_QUERIES if has_others and found.has_failed(name)]
+        return found.grid(name, stale_after=self._policy.signals.stale_after)
 
 
 def _with_workloads(latest: SignalHistory, earlier: SignalHistory | None) -> SignalHistory:
@@ -580,14 +487,6 @@ def _with_workloads(latest: SignalHistory, earlier: SignalHistory | None) -> Sig
             workload = replace(readings.workload, carried=readings.workload.carried + age)
             resources[name] = replace(resources[name], workload=workload, history=readings.history)
     return replace(latest, resources=resources, failures={**latest.failures, **earlier.failures})
-
-
-def _carried(grid: Grid, seconds: float, exempt: Collection[str]) -> Grid:
-    """Return a grid whose newest values were read some seconds ago. They stay as fresh as they were then."""
-    carried = np.full((len(grid.objects), 1), seconds)
-    carried[[grid.row[name] for name in exempt if name in grid.row]] = 0.0
-    grid.ages[:, -1:] += carried
-    return replace(grid, carried=carried)
 
 
 def _ending_with(past: SampleTable, last: SampleTable) -> SampleTable:
@@ -608,20 +507,3 @@ def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | No
         return None
     why = f"the clock of Prometheus is {ahead:.0f} s ahead of the API server's; the limit is {_MAX_CLOCK_SKEW:.0f} s"
     return with_cause(why, RemarkCause.CLOCK_SKEW)
-
-
-def _is_of_nodes(name: str) -> bool:
-    return not name.startswith("slo/") and name.rpartition(".")[2] in NODE_FIELDS
-
-
-def _expected(name: str, inventory: Inventory) -> bool:
-    """Return whether a query should return series.
-
-    An objective query may return none if the service is idle, and so may a query for pods that have left their nodes,
-    or for moments before Prometheus started. Page cache is optional. If the inventory does not list pods, they are
-    assumed to exist whenever nodes do.
-    """
-    if name.startswith("slo/") or name.endswith(_TRACES) or queries.is_history(name) or queries.is_optional(name):
-        return False
-    of_pods = name.rpartition(".")[2] in _OF_PODS and inventory.pods is not None
-    return bool(inventory.nodes) and (not of_pods or bool(inventory.pods))

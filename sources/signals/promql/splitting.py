@@ -18,7 +18,7 @@ from typing import Final
 import numpy as np
 
 from policies.model.signals import Signals
-from sources.prometheus.columns import ColumnarSeries, Columns
+from sources.prometheus.columns import ColumnarSeries, Columns, labels_in
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut
 from sources.signals.promql.matchers import between, one_of
 from sources.signals.queries import RunQuery, selectors, with_matcher
@@ -175,7 +175,7 @@ class Splitter:
     def _labels(self, by: str, selector: str) -> Sequence[Mapping[str, str]]:
         query = f"count by ({by}) ({selector})"
         with self._lock:
-            found = self._known[query] = self._known.get(query) or _labels_of(self._ask_now(query))
+            found = self._known[query] = self._known.get(query) or labels_in(self._ask_now(query))
         return found
 
 
@@ -214,19 +214,13 @@ def _with_whole_workloads(answer: Sequence[Series], query: str, ask: RunQuery) -
     def name(labels: Mapping[str, str]) -> tuple[str, str]:
         return labels.get("namespace", ""), labels.get("workload", "")
 
-    cut = [workload for workload, parts in Counter(map(name, _labels_of(answer))).items() if parts > 1]
+    cut = [workload for workload, parts in Counter(map(name, labels_in(answer))).items() if parts > 1]
     for whole in cut:
         pods = one_of([whole[1]]).removesuffix('"') + '[^-]*(-[^-]*){0,2}"'
         again = ask(with_matcher(query, f"namespace={json.dumps(whole[0])},pod=~{pods}"))
         answer = [series for series in answer if name(series.labels) != whole]
         answer += [series for series in again if name(series.labels) == whole]
     return answer
-
-
-def _labels_of(answer: Sequence[Series]) -> Sequence[Mapping[str, str]]:
-    if isinstance(answer, ColumnarSeries) and answer.columns is not None:
-        return answer.columns.labels
-    return [series.labels for series in answer]
 
 
 def _joined(answers: Sequence[Sequence[Series]]) -> Sequence[Series]:

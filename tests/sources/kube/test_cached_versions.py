@@ -11,8 +11,8 @@ import pytest
 
 from simulator.clock import ManualClock
 from sources.kube.api import ApiResponse, status_error
-from sources.kube.informers import Reflector, ReflectorTiming
 from sources.kube.listing import WatchedKind, by_name, by_uid
+from sources.kube.reflector import Reflector
 
 Raw = dict[str, Any]
 MALFORMED = "many"
@@ -89,7 +89,7 @@ THINGS = WatchedKind(name="things", path="/things", decode=size_of, key=by_name,
 
 def reflector_of(server: Server, kind: WatchedKind[Any] = THINGS) -> Reflector[Any]:
     api: Any = server
-    return Reflector(api, kind, lambda *_: None, pace=ReflectorTiming(clock=server.clock))
+    return Reflector(api, kind, lambda *_: None, clock=server.clock)
 
 
 def listed(server: Server, kind: WatchedKind[Any] = THINGS) -> Reflector[Any]:

@@ -6,7 +6,7 @@ import time
 import orjson
 import pytest
 
-from sources.kube import client
+from sources.connections import http_date
 from sources.kube.api import (
     AlreadyExists,
     Conflict,
@@ -142,8 +142,8 @@ def test_page_of_a_proxy_is_quoted(kube: KubeClient, server: HttpFake) -> None:
 def test_answer_carries_the_servers_clock(kube: KubeClient, server: HttpFake) -> None:
     server.script(PODS, Reply())
 
-    assert client.http_date("yesterday") is None
-    assert client.http_date(None) is None
+    assert http_date("yesterday") is None
+    assert http_date(None) is None
     asked_at = int(time.time())  # the header has whole seconds
     date = kube.request("GET", PODS).date
     assert date is not None

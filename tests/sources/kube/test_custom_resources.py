@@ -1,4 +1,4 @@
-"""What the ledger writes is what the next run reads."""
+"""What one run records is what the next run reads."""
 
 from dataclasses import replace
 from typing import Any
@@ -59,7 +59,7 @@ def stored(record: EvictionRecord, **status: Any) -> dict[str, Any]:
 @pytest.fixture
 def record() -> EvictionRecord:
     return EvictionRecord(
-        name="u1", pod_uid="u1", pod="web-0", namespace="shop", node="n1", rule="buoyancy", reason="hot", at=NOW
+        name="u1", pod_uid="u1", pod="web-0", namespace="shop", node="n1", rule="buoyancy", reason="busy", at=NOW
     )
 
 

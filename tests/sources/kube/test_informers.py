@@ -1,279 +1,229 @@
-"""Reflectors on the in-memory API server: what breaks a watch, and how it goes on."""
+"""Both services' view of the cluster, on the in-memory API server."""
 
-import math
 import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
-from dataclasses import replace
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 
-from policies.values.cluster import Node
+from policies.values import cluster
+from policies.values.cluster import WorkloadRef
+from policies.values.evictions import EvictionRecord
 from simulator.clock import ManualClock
-from simulator.kube.faults import After, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
-from simulator.kube.server import ApiServer
-from sources.kube import listing
-from sources.kube.api import Gone, ServerError, Undecodable
-from sources.kube.informers import Reflector, ReflectorTiming
-from tests.sources.kube.api_fake import ScriptedApi
-from tests.sources.kube.raw import raw_node
+from simulator.kube.server import ApiServer, NonBlockingApi
+from sources.kube.custom_resources import encode_record
+from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
+from sources.kube.listing import DESCHEDULER_KINDS, LEADER, extender_kinds
+from sources.runtime import Health, TaskState
+from tests.builders import NOW
+from tests.raw import raw_lease
+from tests.sources.kube.raw import raw_node, raw_owned, raw_pod
 from tests.sources.waiting import eventually
 
-Seen = list[tuple[str | None, str | None]]
+Watching = Callable[..., ClusterWatch]
+FORBIDDEN = Failure(403, "Forbidden", "may not list")
 
-
-def node(name: str, **changes: Any) -> dict[str, Any]:
-    return {"apiVersion": "v1", "kind": "Node"} | raw_node(name, **changes)
+ALWAYS_WATCHED = [kind for kind in DESCHEDULER_KINDS if not kind.needs]
 
 
 @pytest.fixture
 def api() -> ApiServer:
     server = ApiServer(ManualClock())
-    server.put(*(node(f"n{number}") for number in range(3)))
+    owned = raw_owned("ReplicaSet", "web-rs", owner=("Deployment", "web"))
+    server.put(
+        {"apiVersion": "v1", "kind": "Node"} | raw_node("n1"),
+        {"apiVersion": "v1", "kind": "Pod"} | raw_pod("web-0", metadata__annotations={"a": "b"}),
+        {"apiVersion": "apps/v1"} | owned,
+        {"apiVersion": "apps/v1"} | raw_owned("Deployment", "web"),
+    )
     return server
 
 
 @pytest.fixture
-def seen() -> Seen:
-    return []
-
-
-@pytest.fixture
-def nodes(api: ApiServer, seen: Seen) -> Reflector[Node]:
-    def note(before: Node | None, after: Node | None) -> None:
-        seen.append((before.name if before else None, after.name if after else None))
-
-    return Reflector(api, replace(listing.NODES, page=2), note, pace=ReflectorTiming(clock=api.clock, seed=1))
-
-
-@contextmanager
-def running(api: ApiServer, reflector: Reflector[Any]) -> Iterator[None]:
+def watching(api: ApiServer) -> Iterator[Watching]:
     stop = threading.Event()
-    thread = threading.Thread(target=reflector.run, args=(stop,))
-    thread.start()
-    try:
-        eventually(lambda: reflector.synced)
-        yield
-    finally:
-        stop.set()
-        eventually(lambda: ended(api, thread))
+    begun: list[ClusterWatch] = []
 
+    def start(listener: Callable[[ObjectChange], None] | None = None, **settings: Any) -> ClusterWatch:
+        watch = ClusterWatch(api, settings=WatchSettings(clock=api.clock, seed=1, **settings), on_change=listener)
+        watch.start(stop)
+        begun.append(watch)
+        return watch
 
-def ended(api: ApiServer, thread: threading.Thread) -> bool:
-    """End the watches, as one may just have begun, and tell whether the thread has ended."""
-    api.end_watches()
-    thread.join(0.01)
-    return not thread.is_alive()
-
-
-def watches(api: ApiServer) -> int:
-    return len(api.calls.of("watch", "nodes"))
-
-
-def test_everything_is_listed_and_then_followed(api: ApiServer, nodes: Reflector[Node], seen: Seen) -> None:
-    with running(api, nodes):
-        eventually(lambda: watches(api) == 1)
-        api.put(node("n9"))
-        eventually(lambda: nodes.get("n9"))
-        api.put(node("n9", spec__unschedulable=True))
-        eventually(lambda: (found := nodes.get("n9")) and found.cordoned)
-        api.remove("nodes", "n9")
-        eventually(lambda: nodes.get("n9") is None)
-
-    assert set(nodes.values()) == {"n0", "n1", "n2"}
-    assert seen == [(None, "n0"), (None, "n1"), (None, "n2"), (None, "n9"), ("n9", "n9"), ("n9", None)]
-
-
-def test_watch_asks_for_bookmarks_from_the_version_of_the_list(api: ApiServer, nodes: Reflector[Node]) -> None:
-    with running(api, nodes):
-        eventually(lambda: watches(api) == 1)
-
-    (call,) = api.calls.of("watch", "nodes")[:1]
-    assert call.query["allowWatchBookmarks"] == "true"
-    assert call.query["resourceVersion"]
-    assert 240 <= int(call.query["timeoutSeconds"]) <= 360
-
-
-@pytest.mark.parametrize("trouble", ["end_watches", "break_watches"])
-def test_broken_watch_goes_on_without_a_list(api: ApiServer, nodes: Reflector[Node], seen: Seen, trouble: str) -> None:
-    with running(api, nodes):
-        eventually(lambda: watches(api) == 1)
-        lists = len(api.calls.of("list", "nodes"))
-        api.put(node("n5"))
-        getattr(api, trouble)()
-        api.put(node("n6"))
-        eventually(lambda: nodes.get("n6"))
-
-        assert len(api.calls.of("list", "nodes")) == lists
-    assert seen.count((None, "n5")) == 1
-
-
-def test_forgotten_version_lists_again_and_reports_only_what_changed(
-    api: ApiServer, nodes: Reflector[Node], seen: Seen
-) -> None:
-    with running(api, nodes):
-        eventually(lambda: watches(api) == 1)
-        seen.clear()
-        api.faults.add(Fail(Failure(503, "ServiceUnavailable", "restarting")), method="WATCH", times=1)
-        api.faults.add(After(api.compact), method="WATCH", times=1)
-        api.break_watches()
-        eventually(lambda: nodes.problem)
-        api.remove("nodes", "n1")
-        api.put(node("n2", spec__unschedulable=True), node("n7"))
-        api.compact()
-        eventually(lambda: nodes.get("n7"))
-        eventually(lambda: nodes.get("n1") is None)
-
-    assert sorted(seen, key=str) == sorted([("n1", None), ("n2", "n2"), (None, "n7")], key=str)
-
-
-def test_refused_list_says_why_and_recovers(
-    api: ApiServer, nodes: Reflector[Node], caplog: pytest.LogCaptureFixture
-) -> None:
-    api.faults.add(Fail(Failure(403, "Forbidden", "may not list")), path="/api/v1/nodes", times=2)
-    stop = threading.Event()
-    thread = threading.Thread(target=nodes.run, args=(stop,))
-    thread.start()
-
-    eventually(lambda: nodes.problem)
-    assert not nodes.synced
-    assert nodes.stale_for() == math.inf
-    eventually(lambda: nodes.synced)
-    assert nodes.problem == ""
+    yield start
     stop.set()
-    api.end_watches()
-    thread.join(20)
-    assert caplog.text.count("403 Forbidden: may not list") == 1
+    while not all(watch.join(0.05) for watch in begun):
+        api.end_watches()
 
 
-def test_refused_list_is_not_retried_if_it_is_no_longer_needed(api, nodes):
-    api.faults.add(Fail(Failure(403, "Forbidden", "may not list")), path="/api/v1/nodes", times=1)
+def test_snapshot_is_the_cluster(api: ApiServer, watching: Watching) -> None:
+    watch = watching()
+    eventually(lambda: watch.synced)
 
-    nodes.run(threading.Event(), needed=lambda: False)
+    cluster = watch.snapshot()
 
-    assert (nodes.values(), nodes.problem) == ({}, "")
-
-
-@pytest.mark.parametrize(("refusals", "warnings"), [(3, 0), (4, 2), (9, 2)])
-def test_throttled_watch_warns_once_each_time_that_it_lasts(caplog, refusals, warnings):
-    status = {"code": 429, "reason": "TooManyRequests", "message": "storage is (re)initializing"}
-    watches = [*[[{"type": "ERROR", "object": status}]] * refusals, []] * 2
-    api = ApiServer(ManualClock())
-    api.stream = lambda *_, **__: watches.pop(0)
-    reflector = Reflector(api, listing.NODES, lambda _before, _after: None)
-
-    while watches:
-        reflector.step(threading.Event())
-
-    assert [one.levelname for one in caplog.records].count("WARNING") == warnings
+    assert set(cluster.nodes) == {"n1"}
+    assert cluster.workload_of == {"uid-web-0": WorkloadRef("Deployment", "shop", "web")}
+    assert cluster.unreadable == {}
+    assert cluster.now == api.now()
+    assert watch.stale_for() == 0
 
 
-def test_silence_is_measured_and_a_bookmark_ends_it(api: ApiServer, nodes: Reflector[Node]) -> None:
-    with running(api, nodes):
-        eventually(lambda: api.watches.idle() == 1)
-        api.clock.advance(50)
-        assert nodes.stale_for() == 50
-        api.clock.advance(60)
-        eventually(lambda: nodes.stale_for() == 0)
+def test_snapshot_does_not_change_afterwards(api: ApiServer, watching: Watching) -> None:
+    watch = watching()
+    eventually(lambda: watch.synced)
+    before = watch.snapshot()
+
+    api.remove("nodes", "n1")
+    eventually(lambda: not watch.values(cluster.NODES))
+
+    assert set(before.nodes) == {"n1"}
+    assert watch.snapshot().nodes == {}
 
 
-def test_watch_that_falls_silent_is_opened_anew(api: ApiServer, nodes: Reflector[Node]) -> None:
-    with running(api, nodes):
-        eventually(lambda: api.watches.idle() == 1)
-        api.freeze_watches()
-        api.put(node("n8"))
-        api.clock.advance(100)
-        eventually(lambda: nodes.get("n8"))
-        assert watches(api) == 2
+def test_snapshots_of_an_unchanged_cluster_share_their_objects(api: ApiServer) -> None:
+    watch = ClusterWatch(NonBlockingApi(api, "test"), settings=WatchSettings(clock=api.clock))
+    watch.step(threading.Event())
+    before = watch.snapshot()
+
+    api.clock.advance(5)
+    after = watch.snapshot()
+
+    assert after.workload_of is before.workload_of
+    assert after.now == before.now + 5
 
 
-def test_a_quiet_kind_is_listed_again_to_prove_that_it_is_only_quiet(
-    api: ApiServer, caplog: pytest.LogCaptureFixture
-) -> None:
-    quiet = Reflector(api, listing.NODES, lambda _before, _after: None, pace=ReflectorTiming(clock=api.clock, seed=1))
-    with running(api, quiet):
-        for _ in range(3):
-            eventually(lambda: api.watches.idle() == 1)  # opened after the list: it must not escape the frost
-            api.freeze_watches()
-            api.clock.advance(91)
-            eventually(lambda: quiet.stale_for() == 0)
+def test_fc_076_refused_optional_kind_degrades_one_thing_only(api: ApiServer, watching: Watching) -> None:
+    api.faults.add(Fail(FORBIDDEN), path="*/poddisruptionbudgets", times=float("inf"))
+    watch = watching()
+    eventually(lambda: watch.synced)
 
-        assert len(api.calls.of("list", "nodes")) == 4
-    assert caplog.text == ""
+    assert watch.snapshot().unreadable == {cluster.PDBS: "403 Forbidden: may not list"}
+    api.faults.clear()
+    eventually(lambda: watch.snapshot().unreadable == {})
 
 
-def test_object_that_becomes_malformed_is_dropped_and_named_once(
-    api: ApiServer, nodes: Reflector[Node], seen: Seen, caplog: pytest.LogCaptureFixture
-) -> None:
-    with running(api, nodes):
-        eventually(lambda: watches(api) == 1)
-        for cpu in ("lots", "lots", "4"):
-            api.put(node("n1", status__allocatable={"cpu": cpu}, metadata__labels={"cpu": cpu}))
-        api.put(node("n2", status__allocatable={"cpu": "much"}))
-        eventually(lambda: "n2" in nodes.skipped)
+def test_a_cluster_without_pod_groups_is_watched_as_any_other(api: ApiServer, watching: Watching) -> None:
+    api.faults.add(Fail(Failure(404, "NotFound", "no such resource")), path="*/podgroups", times=float("inf"))
+    watch = watching()
+    eventually(lambda: watch.synced)
 
-        assert nodes.get("n1") is not None
-        assert set(nodes.skipped) == {"n2"}
-        api.remove("nodes", "n2")
-        eventually(lambda: not nodes.skipped)
-
-    assert caplog.text.count("n1: invalid quantity") == 1
-    assert ("n1", None) in seen
+    assert watch.snapshot().unreadable == {}
 
 
-def _watch_once(*events: dict[str, Any]) -> Reflector[Node]:
-    reflector: Reflector[Node] = Reflector(ScriptedApi(*events), listing.NODES, lambda _before, _after: None)
-    reflector._version = "1"
-    reflector._watch(threading.Event())
-    return reflector
+def test_without_pods_nothing_is_synced(api: ApiServer, watching: Watching) -> None:
+    api.faults.add(Fail(FORBIDDEN), path="/api/v1/pods", times=float("inf"))
+    watch = watching()
+    eventually(lambda: cluster.PODS in watch.troubles() and watch.troubles()[cluster.PODS].startswith("403"))
+
+    assert not watch.synced
 
 
-def test_event_without_an_object_is_undecodable() -> None:
-    with pytest.raises(Undecodable, match="ADDED event without an object"):
-        _watch_once({"type": "ADDED"})
+def test_kind_that_is_silent_too_long_is_unreadable(api: ApiServer, watching: Watching) -> None:
+    watch = watching(stale_after=30.0)
+    eventually(lambda: not watch.troubles())
+    eventually(lambda: api.watches.idle() == len(ALWAYS_WATCHED))
+
+    api.clock.advance(31)
+
+    assert watch.troubles()[cluster.PDBS] == "no update from the API server for 31 s"
+    assert set(watch.snapshot().unreadable) == {kind.name for kind in ALWAYS_WATCHED}
 
 
-def test_error_event_raises_its_status() -> None:
-    with pytest.raises(ServerError, match="500 Odd"):
-        _watch_once({"type": "ERROR", "object": {"reason": "Odd", "code": None}})
+def test_silence_with_a_cause_names_it(api: ApiServer, watching: Watching) -> None:
+    watch = watching(stale_after=30.0)
+    eventually(lambda: not watch.troubles())
+    eventually(lambda: api.watches.idle() == len(ALWAYS_WATCHED))
+    api.faults.add(Fail(Failure(503, "ServiceUnavailable", "down")), method="WATCH", times=float("inf"))
+    api.break_watches()
+    eventually(lambda: watch._reflectors[cluster.PODS].problem.startswith("503"))
+
+    api.clock.advance(31)
+
+    assert watch.troubles()[cluster.PODS] == "no update from the API server for 31 s: 503 ServiceUnavailable: down"
 
 
-@pytest.mark.parametrize("kind", ["BOOKMARK", "MODIFIED"])
-def test_a_server_whose_versions_went_back_is_listed_anew(kind: str) -> None:
-    with pytest.raises(Gone, match="the resourceVersion of /api/v1/nodes went backwards from 1 to 0"):
-        _watch_once({"type": kind, "object": {"metadata": {"resourceVersion": "0"}}})
+def test_malformed_objects_are_listed_by_kind(api: ApiServer, watching: Watching) -> None:
+    odd = {"metadata": {"namespace": "default", "name": "odd"}, "spec": {"selector": {"matchLabels": ["x"]}}}
+    api.put({"apiVersion": "policy/v1", "kind": "PodDisruptionBudget"} | odd)
+    watch = watching()
+    eventually(lambda: watch.synced and watch.skipped())
+
+    assert set(watch.skipped()) == {cluster.PDBS}
+    assert "malformed" in watch.snapshot().unreadable[cluster.PDBS]
 
 
-@pytest.mark.parametrize("version", ["1", "2", "odd"])
-def test_the_same_version_again_is_no_step_back(version: str) -> None:
-    reflector = _watch_once({"type": "BOOKMARK", "object": {"metadata": {"resourceVersion": version}}})
+def test_listener_sees_one_change_at_a_time(api: ApiServer, watching: Watching) -> None:
+    changes: list[ObjectChange] = []
+    inside = threading.Lock()
 
-    assert reflector._version == version
+    def listen(change: ObjectChange) -> None:
+        assert inside.acquire(blocking=False)
+        changes.append(change)
+        inside.release()
 
+    watch = watching(listen)
+    eventually(lambda: watch.synced)
+    api.put({"apiVersion": "v1", "kind": "Pod"} | raw_pod("web-1"))
+    eventually(lambda: sum(change.kind == cluster.PODS for change in changes) == 2)  # it is told after it is kept
 
-def test_a_malformed_object_that_went_unheard_is_not_told_for_ever(api: ApiServer, nodes: Reflector[Node]) -> None:
-    api.put(node("odd", status__allocatable={"cpu": "many"}))
-    with running(api, nodes):
-        eventually(lambda: api.watches.idle() == 1)
-        assert set(nodes.skipped) == {"odd"}
-
-        api.freeze_watches()
-        api.remove("nodes", "odd")
-        api.compact()
-        api.break_watches()
-
-        eventually(lambda: nodes.skipped == {})
+    pods = [change for change in changes if change.kind == cluster.PODS]
+    assert [(change.before, change.after.name) for change in pods] == [(None, "web-0"), (None, "web-1")]
 
 
-def test_objects_without_a_name_are_skipped() -> None:
-    reflector = _watch_once(
-        {"type": "ADDED", "object": {"metadata": None}},
-        {"type": "DELETED", "object": {}},
-        {"type": "SOMETHING", "object": {"metadata": {"resourceVersion": "9"}}},
+def test_extender_sees_lean_pods_the_records_and_the_leader(api: ApiServer, watching: Watching) -> None:
+    record = EvictionRecord(
+        name="u1", pod_uid="u1", pod="web-9", namespace="shop", node="n1", rule="buoyancy", reason="busy", at=NOW
     )
+    api.put(encode_record(record, "bayplan-system"))
+    api.put(raw_lease(LEADER, holder="d-1"), raw_lease("another"))
+    watch = watching(kinds=extender_kinds("bayplan-system"))
+    eventually(lambda: watch.synced)
 
-    assert reflector.values() == {}
-    assert reflector._version == "9"
-    assert "an object without metadata" in reflector.skipped
+    pod = watch.get(cluster.PODS, "uid-web-0")
+    assert not pod.annotations
+    assert watch.values(cluster.RECORDS)["u1"].pod == "web-9"
+    assert {name: holder for name, (holder, _) in watch.values(cluster.LEASES).items()} == {LEADER: "d-1"}
+    ours = {"evictionrecords", "placementplans", "planslots", "leases"}
+    assert {call.resource for call in api.calls} == {"nodes", "pods", *ours}
+
+
+@pytest.mark.expects_traceback("LookupError: no such berth")
+def test_failing_listener_is_reported_and_started_again(watching: Watching) -> None:
+    health = Health()
+    broken = threading.Event()
+
+    def listen(change: ObjectChange) -> None:
+        if change.kind == cluster.NODES and not broken.is_set():
+            broken.set()
+            raise LookupError("no such berth")
+
+    watch = watching(listen, health=health)
+
+    eventually(lambda: watch.synced)
+    eventually(lambda: health.tasks()["watch nodes"].restarts == 1)
+    eventually(lambda: health.tasks()["watch nodes"].state is TaskState.RUNNING)
+
+
+def test_namespaces_are_remembered_after_their_deletion(api: ApiServer, watching: Watching) -> None:
+    api.put({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "lab"}})
+    watch = watching()
+    eventually(lambda: watch.synced)
+
+    api.request("DELETE", "/api/v1/namespaces/lab")
+    eventually(lambda: watch.get(cluster.NAMESPACES, "lab") is None)
+
+    assert watch.namespaces_seen() >= {"lab", "shop"}
+
+
+def test_namespaces_are_unknown_before_their_list_and_once_it_is_stale(api: ApiServer) -> None:
+    watch = ClusterWatch(NonBlockingApi(api, "watch"), settings=WatchSettings(clock=api.clock))
+    assert watch.namespaces_seen() is None
+
+    watch.step(threading.Event())
+    assert "shop" in watch.namespaces_seen()
+
+    api.clock.advance(151)
+    assert watch.namespaces_seen() is None

@@ -15,7 +15,7 @@ from sources.kube import listing, transport
 from sources.kube.api import Misconfigured, TooManyRequests, Unreachable
 from sources.kube.client import connect
 from sources.kube.extender_proxy import ExtenderPod, get_page
-from sources.kube.informers import Reflector
+from sources.kube.reflector import Reflector
 from tests.sources.http_fake import TLS, HttpFake, Reply, serve
 from tests.sources.kube.connections import PODS, kubeconfig
 

@@ -11,7 +11,7 @@ from simulator.kube.server import ApiServer
 from sources.prometheus.responses import QueryRefused
 from sources.signals.factory import open_signals
 from sources.signals.metrics_server_history import KeptUsageReader
-from sources.signals.probing import Probe, probe
+from sources.signals.probing import Probe, Targets, probe_prometheus
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
@@ -40,20 +40,20 @@ def test_metrics_server_needs_the_api() -> None:
         open_signals(METRICS_SERVER, Inventory)
 
 
-def test_fc_057_every_query_is_probed_and_reported_by_name(caplog: pytest.LogCaptureFixture) -> None:
+def test_fc_057_every_query_is_probed_and_reported_by_name() -> None:
     policy = policy_of(
         cpu={"node": "use", "age": "age", "pod": "pod"},
         slos=[Slo(name="p99", selector=Selector(), indicator="slow", at_most=0.25)],
     )
     source = FakeSource(use=[({"node": "n1"}, 1.0), ({"node": "vm"}, 1.0)], age=QueryRefused(400, "parse error"))
 
-    found = {one.name: one for one in probe(policy, source, Inventory(nodes={"n1": make_node()}), at=AT)}
+    targets = Targets(at=AT, inventory=Inventory(nodes={"n1": make_node()}))
+
+    found = {one.name: one for one in probe_prometheus(policy, source, targets).probes}
 
     assert found["cpu.node"] == Probe(name="cpu.node", query="use", series=2, matched=1)
     assert found["cpu.age"] == Probe(name="cpu.age", query="age", trouble="HTTP 400: parse error")
     assert found["cpu.pod"].trouble == found["slo/p99"].trouble == "gave 0 series"
-    assert "query cpu.pod: gave 0 series (pod)" in caplog.text
-    assert "cpu.node" not in caplog.text
     assert set(found) == set(all_queries(policy))
 
 

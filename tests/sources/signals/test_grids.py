@@ -89,7 +89,6 @@ def test_workload_of_a_series(labels: dict[str, str], expected: str | None) -> N
     names = WorkloadNameResolver(namespaces=("namespace",), workloads=("workload", "deployment"))
 
     assert names.known(labels) == expected
-    assert names.claimed(labels) == expected
 
 
 @given(st.ip_addresses(), st.integers(1, 65535))

@@ -122,7 +122,7 @@ def saturation_after(site, seconds):
 
 
 @pytest.mark.parametrize(("cores", "score"), [(3.0, 0.75), (3.6, 1.0), (4.0, 1.3)])
-def test_use_above_nine_tenths_oversubscribes_only_the_node_without_psi(site, cores, score):
+def test_use_above_nine_tenths_saturates_only_the_node_without_psi(site, cores, score):
     site.n1.psi = False
     site.n1.pods[WEB].cores = site.n2.pods[OTHER].cores = cores
 

@@ -28,7 +28,7 @@ def columns() -> SlackColumns:
 def poll(columns: SlackColumns, at: float, **values: float) -> dict[str, float]:
     columns.advance(AT + at)
     columns.fill(values)
-    return columns.least()
+    return columns.least(columns.averages())
 
 
 def test_nothing_is_known_before_the_window_is_full(columns: SlackColumns) -> None:

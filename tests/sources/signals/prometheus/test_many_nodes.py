@@ -77,7 +77,7 @@ def test_the_pods_of_many_hot_nodes_are_read_and_checked_by_name():
 
 @pytest.mark.slow
 def test_the_memory_of_their_siblings_is_read_by_name_too():
-    """3% of the nodes are hot, and each of their 30 pods has four older siblings elsewhere."""
+    """3% of the nodes are saturated, and each of their 30 pods has four older siblings elsewhere."""
     source = Source()
     pods = [
         make_pod(f"app{app}-{at}", workload=f"app{app}", node=f"n{app % 30 + 30 * at}", created_at=NOW - 9_000 - at)
