@@ -14,11 +14,7 @@ from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.indexer import Indexer
 from policies.values.pods import Pod
-from sources.kube.api import (
-    KubeApi,
-    ServerTime,
-    TimedApi,
-)
+from sources.kube.api import KubeApi, ServerTime, TimedApi
 from sources.kube.catching_up import LONG_LIST
 from sources.kube.listing import DESCHEDULER_KINDS, DecodedList, WatchedKind
 from sources.kube.reflector import OnChange, Reflector

@@ -1,7 +1,7 @@
 """Keep an in-memory copy of one kind of object up to date by listing and watching.
 
-`kubernetes.informer` would list in one request, without pages or a deadline. A large cluster's pods would then take
-gigabytes at once, and a dead connection would leave the copy stale unnoticed.
+`kubernetes.informer` would list in one request, without pages or a deadline. All pods of a large cluster would then be
+in memory as JSON at once, and a dead connection would leave the copy stale unnoticed.
 """
 
 import logging
@@ -14,16 +14,7 @@ from dataclasses import replace
 from typing import Any, Final
 
 from policies.values.indexer import Indexer, changed_keys
-from sources.kube.api import (
-    ApiError,
-    Gone,
-    KubeApi,
-    StatusError,
-    TimedOut,
-    TooManyRequests,
-    Undecodable,
-    status_error,
-)
+from sources.kube.api import ApiError, Gone, KubeApi, StatusError, TimedOut, TooManyRequests, Undecodable, status_error
 from sources.kube.cached_versions import CachedVersions, version_of, went_back
 from sources.kube.catching_up import catch_up
 from sources.kube.decode.fields import MalformedObject, decode_checked, name_of
@@ -45,8 +36,6 @@ _USUAL_THROTTLES: Final = 3
 # Seconds without news, after which a list no longer pauses. A cache is stale after 150, a continue token lasts 300.
 _PAUSES_END_AFTER: Final = 30.0
 _Raw = Mapping[str, Any]
-
-
 # Takes an object before and after a change. The first is None for a new object, and the second for a deleted one.
 type OnChange = Callable[[Any, Any], None]
 

@@ -35,14 +35,12 @@ def indicator_digests(policy: Policy) -> dict[str, str]:
     return {name: digest_of("pod", f"{name} {own}") for indicator in INDICATORS for name in _names(indicator).values()}
 
 
-def recorded_rows(
-    workload_objectives: WorkloadObjectives, readings: Mapping[str, Reading]
-) -> Iterator[tuple[str, str, Floats]]:
+def recorded_rows(objectives: WorkloadObjectives, readings: Mapping[str, Reading]) -> Iterator[tuple[str, str, Floats]]:
     """Yield the name of a series, a pod and its samples."""
-    for workload, reading in readings.items():
+    for workload_name, reading in readings.items():
         if reading.cells is not None:
-            names = _names(latency_of(workload_objectives[workload]).indicator)
-            for pod, cells in zip(workload_objectives[workload].pods, reading.cells, strict=True):
+            names = _names(latency_of(objectives[workload_name]).indicator)
+            for pod, cells in zip(objectives[workload_name].pods, reading.cells, strict=True):
                 if np.isfinite(cells[:, VALUE]).any():
                     yield from ((name, pod, cells[:, layer]) for layer, name in names.items())
 
@@ -54,20 +52,16 @@ class RecordedObjectiveReader:
         self._resolvers = NameResolvers(policy, Inventory())
         self._evaluate = evaluate
 
-    def read(self, workload_objectives: WorkloadObjectives, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
+    def read(self, objectives: WorkloadObjectives, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
         """Return the readings by workload."""
-        wanted = {
-            name
-            for workload_objective in workload_objectives.values()
-            for name in _names(latency_of(workload_objective).indicator).values()
-        }
+        wanted = {name for workload in objectives.values() for name in _names(latency_of(workload).indicator).values()}
         tables = {name: self._table(name, times) for name in wanted}
         found = {}
-        for workload, workload_objective in workload_objectives.items():
-            cells = np.zeros((len(workload_objective.pods), len(times), 3))
-            for layer, name in _names(latency_of(workload_objective).indicator).items():
-                cells[..., layer] = rows_of(workload_objective.pods, *tables[name])
-            found[workload] = Reading(cells, "the recording has no samples of it")
+        for workload_name, workload in objectives.items():
+            cells = np.zeros((len(workload.pods), len(times), 3))
+            for layer, name in _names(latency_of(workload).indicator).items():
+                cells[..., layer] = rows_of(workload.pods, *tables[name])
+            found[workload_name] = Reading(cells, "the recording has no samples of it")
         return found
 
     def _table(self, name: str, times: Floats) -> tuple[dict[str, int], Floats]:

@@ -359,9 +359,9 @@ class ClusterRecorder:
         """Return the samples of all policies' objectives in one line, by digest and pod."""
         values: dict[str, dict[str, object]] = {}
         for policy, reader, digests in self._latencies:
-            workload_objectives = in_force(find_objectives(self.state.cluster, policy))
-            readings = reader.read(workload_objectives, times, whole=True)
-            for name, pod, row in recorded_rows(workload_objectives, readings):
+            objectives = in_force(find_objectives(self.state.cluster, policy))
+            readings = reader.read(objectives, times, whole=True)
+            for name, pod, row in recorded_rows(objectives, readings):
                 values.setdefault(digests[name], {})[self.name_in_file(pod)] = row.astype(np.float32)
                 self._latency_series.add((digests[name], pod))
             for workload, reading in readings.items():

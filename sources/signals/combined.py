@@ -12,7 +12,7 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.signals import Grid, SignalHistory, Traces, UseHistory
 from sources.runtime import Clock
-from sources.signals.objectives.latency_readings import in_force, latency_of
+from sources.signals.objectives.latency_readings import in_force, only_sensitive, with_percentile
 from sources.signals.prometheus.fail_fast import FailFastSource
 from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.prometheus.reader import PrometheusReader, QuerySource
@@ -60,25 +60,17 @@ class CombinedReader:
         began = self._clock.monotonic()
         inventory = self._inventory()
         load = self._load.history(at, span=span)
-        workload_objectives = in_force(inventory.workload_objectives)
+        objectives = in_force(inventory.workload_objectives)
         if self._policy.signals.source == "kubelet":  # they have the pods' pressure themselves
-            workload_objectives = {
-                name: workload_objective
-                for name, workload_objective in workload_objectives.items()
-                if latency_of(workload_objective).percentile
-            }
-        if not (workload_objectives or self._policy.slos):
+            objectives = with_percentile(objectives)
+        if not (objectives or self._policy.slos):
             return load
         self._asked = replace(
-            inventory, workload_objectives=workload_objectives, age=inventory.age + self._clock.monotonic() - began
+            inventory, workload_objectives=objectives, age=inventory.age + self._clock.monotonic() - began
         )
         more = self._objectives.history(at, span=(len(load.times) - 1) * load.step)
-        sensitive = (
-            name
-            for name in more.unmeasured
-            if name in workload_objectives and not latency_of(workload_objectives[name]).percentile
-        )
-        hints = {name: f"{SENSITIVE_NEEDS}: {more.unmeasured[name]}" for name in sensitive}
+        sensitive = only_sensitive(objectives)
+        hints = {name: f"{SENSITIVE_NEEDS}: {why}" for name, why in more.unmeasured.items() if name in sensitive}
         # The objectives are laid over the times of the load, at which their samples are this much older.
         lag = float(load.times[-1] - more.times[-1])
         slos = {name: replace(grid, ages=grid.ages + lag) for name, grid in more.slos.items()}

@@ -34,7 +34,13 @@ from sources.kubelet.polling import Answer, KubeletPoller
 from sources.kubelet.rates import WORKING_SET, Rates, RateWindow
 from sources.kubelet.summary import CPU_PRESSURE, CPU_USAGE, IO_PRESSURE
 from sources.signals.history import HistoryCache
-from sources.signals.objectives.latency_readings import in_force, latency_of, pressure_reading, rows_of, with_readings
+from sources.signals.objectives.latency_readings import (
+    in_force,
+    only_sensitive,
+    pressure_reading,
+    rows_of,
+    with_readings,
+)
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog, first_and_count
 from sources.signals.sample_log import SampleLog, evaluation_times, is_clock_set_back, timed_grid
 
@@ -132,21 +138,12 @@ class KubeletReader:
 
     def _with_sensitive(self, history: SignalHistory) -> SignalHistory:
         """Add the CPU pressure of the workloads whose objective it is. A summary does not count throttled time."""
-        workload_objectives = {
-            name: workload_objective
-            for name, workload_objective in in_force(self._inventory().workload_objectives).items()
-            if not latency_of(workload_objective).percentile
-        }
-        if not workload_objectives:
+        objectives = only_sensitive(in_force(self._inventory().workload_objectives))
+        if not objectives:
             return history
-        wanted = Inventory(
-            pods={pod for workload_objective in workload_objectives.values() for pod in workload_objective.pods}
-        )
+        wanted = Inventory(pods={pod for workload in objectives.values() for pod in workload.pods})
         with_cpu_limit = {
-            name
-            for workload_objective in workload_objectives.values()
-            for name, pod in workload_objective.pods.items()
-            if pod.limits[CPU]
+            name for workload in objectives.values() for name, pod in workload.pods.items() if pod.limits[CPU]
         }
         limited = Inventory(pods=with_cpu_limit)
         waits = self._traces(CPU_PRESSURE, history.times, wanted).use
@@ -154,14 +151,14 @@ class KubeletReader:
         cells = np.dstack([waits.values, waits.ages, np.full_like(waits.ages, self._window)])
         readings = {
             name: pressure_reading(
-                workload_objective,
-                rows_of(workload_objective.pods, waits.row, cells),
-                cores=rows_of(workload_objective.pods, use.row, use.values),
+                workload,
+                rows_of(workload.pods, waits.row, cells),
+                cores=rows_of(workload.pods, use.row, use.values),
                 throttled=np.nan,
             )
-            for name, workload_objective in workload_objectives.items()
+            for name, workload in objectives.items()
         }
-        return with_readings(history, workload_objectives, readings)
+        return with_readings(history, objectives, readings)
 
     def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
         """Return some nodes' rates between successive summaries."""

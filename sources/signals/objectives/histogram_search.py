@@ -99,12 +99,12 @@ class HistogramFinder:
         common |= self._policy.objectives.histograms.keys()
         self._common = [histogram for histogram in self._histograms if histogram.name.removesuffix(JOINED) in common]
 
-    def search(self, workload_objectives: WorkloadObjectives, now: float) -> None:
+    def search(self, objectives: WorkloadObjectives, now: float) -> None:
         """Renew the searches that are due. Those of other workloads are kept, since a read may be for a few only."""
         self.searches = {name: search for name, search in self.searches.items() if now - search.at < _FORGET_AFTER}
         due = {
-            name: workload_objectives[name]
-            for name in workload_objectives
+            name: objectives[name]
+            for name in objectives
             if name not in self.searches or self.searches[name].is_due(now)
         }
         if not due:
@@ -125,15 +125,11 @@ class HistogramFinder:
                 is_unknown = listings[name].unlisted and not names
                 search.lack = NO_COMMON_HISTOGRAM if is_unknown else why_no_histogram(names, self._histograms)
 
-    def renew_bounds(
-        self, histogram: PodMetric, workload_objectives: WorkloadObjectives, times: Floats
-    ) -> dict[str, str]:
+    def renew_bounds(self, histogram: PodMetric, objectives: WorkloadObjectives, times: Floats) -> dict[str, str]:
         """Read the bounds that the pods have at these times. Return the failures by workload."""
         now = times.item(-1)
         span = now - times.item(0) + RANGES[-1]
-        bounds, failures = self._read_bounds(
-            {name: [histogram] for name in workload_objectives}, workload_objectives, now, span=span
-        )
+        bounds, failures = self._read_bounds({name: [histogram] for name in objectives}, objectives, now, span=span)
         for (name, _), found in bounds.items():
             self.searches[name].bounds[histogram] |= found
         return {name: failure for (name, _), failure in failures.items()}
@@ -151,18 +147,18 @@ class HistogramFinder:
         ranks = sorted(rank for sighting in sightings for rank in self._ranks.get(sighting, ()))
         return [self._histograms[rank] for rank in ranks]
 
-    def _list(self, workload_objectives: WorkloadObjectives, now: float) -> dict[str, _Listing]:
-        listings = {name: _Listing() for name in workload_objectives}
-        names, _ = self._add_names(listings, workload_objectives, now, dotted=False)
+    def _list(self, objectives: WorkloadObjectives, now: float) -> dict[str, _Listing]:
+        listings = {name: _Listing() for name in objectives}
+        names, _ = self._add_names(listings, objectives, now, dotted=False)
         # Prometheus 2 cannot parse a label with dots, so such a query is sent only where a name has dots too.
         if self._dotted or any("." in name for name in names):
-            _, answered = self._add_names(listings, workload_objectives, now, dotted=True)
+            _, answered = self._add_names(listings, objectives, now, dotted=True)
             if answered and not self._dotted:
                 self._use_histograms(dotted=True)
         return listings
 
     def _add_names(
-        self, listings: Mapping[str, _Listing], workload_objectives: WorkloadObjectives, now: float, *, dotted: bool
+        self, listings: Mapping[str, _Listing], objectives: WorkloadObjectives, now: float, *, dotted: bool
     ) -> tuple[set[str], bool]:
         """Add what two queries list. Return every name in their answers, and whether either was answered."""
         title = "dotted" if dotted else "pods"
@@ -177,11 +173,11 @@ class HistogramFinder:
 
         write_direct = partial(list_names, ways, families=families, selector=self._selector)
         queries = {
-            f"{title} names": SharedQuery(write_direct, workload_objectives, np.array([now])),
-            f"{title}{JOINED} names": SharedQuery(write_joined, workload_objectives, np.array([now])),
+            f"{title} names": SharedQuery(write_direct, objectives, np.array([now])),
+            f"{title}{JOINED} names": SharedQuery(write_joined, objectives, np.array([now])),
         }
         direct, joined = self._queries.ask(queries).values()
-        workloads = {pod: name for name, workload in workload_objectives.items() for pod in workload.pods}
+        workloads = {pod: name for name, workload in objectives.items() for pod in workload.pods}
         for answer, is_joined, labels_used in ((direct, False, ways), (joined, True, [resource])):
             for labels, pod, series in _by_pod(answer.series, labels_used):
                 if pod in workloads:
@@ -189,12 +185,12 @@ class HistogramFinder:
             if self._dotted or not dotted:
                 for name in answer.lacks:
                     listings[name].unlisted.add(is_joined)
-        return set(map(name_in, (*direct.series, *joined.series))), len(direct.lacks) < len(workload_objectives)
+        return set(map(name_in, (*direct.series, *joined.series))), len(direct.lacks) < len(objectives)
 
     def _read_bounds(
         self,
         candidates: Mapping[str, Sequence[PodMetric]],
-        workload_objectives: WorkloadObjectives,
+        objectives: WorkloadObjectives,
         now: float,
         *,
         span: float = RANGES[-1],
@@ -205,7 +201,7 @@ class HistogramFinder:
         for name, histograms_of_workload in candidates.items():
             for histogram in histograms_of_workload:
                 ways[histogram.name][histogram.labels] = histogram
-                askers[histogram.name][name] = workload_objectives[name]
+                askers[histogram.name][name] = objectives[name]
         queries = {
             f"{title} bounds": SharedQuery(partial(_count_buckets, ways[title], span), askers[title], np.array([now]))
             for title in ways
@@ -218,7 +214,7 @@ class HistogramFinder:
             for part in answer.parts:
                 for histogram, pod, found in _bounds_in(part, ways[title]):
                     if found is not None and (owner := workloads.get(pod)):
-                        bounds[owner, histogram][_run_of(workload_objectives[owner].pods[pod])] = found
+                        bounds[owner, histogram][_run_of(objectives[owner].pods[pod])] = found
         return bounds, failures
 
 

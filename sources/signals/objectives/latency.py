@@ -36,8 +36,10 @@ from sources.signals.objectives.latency_readings import (
     VALUE,
     Reading,
     latency_of,
+    only_sensitive,
     pressure_reading,
     rows_of,
+    with_percentile,
 )
 from sources.signals.objectives.refining import refined, unproven
 from sources.signals.objectives.series_owners import Doubt, check_owners
@@ -70,48 +72,35 @@ class LatencyReader:
         self._queries = SharedQueryRunner(source, runner, step=policy.signals.step)
         self._finder = HistogramFinder(policy, self._queries)
 
-    def read(self, workload_objectives: WorkloadObjectives, times: Floats, *, whole: bool) -> dict[str, Reading]:
+    def read(self, objectives: WorkloadObjectives, times: Floats, *, whole: bool) -> dict[str, Reading]:
         """Return the readings by workload. Unless `whole`, the past is read only for those that miss."""
         self._queries.begin_reading(float(times[-1]))
-        self._finder.search(
-            {
-                name: workload_objectives[name]
-                for name in workload_objectives
-                if latency_of(workload_objectives[name]).percentile
-            },
-            times.item(-1),
-        )
+        self._finder.search(with_percentile(objectives), times.item(-1))
         recent = times[-samples_wanted(AVERAGED_OVER, self._policy.signals.step) :]
         if whole or len(recent) == len(times):
-            return self._read(workload_objectives, times)
-        found = self._read(workload_objectives, recent)
+            return self._read(objectives, times)
+        found = self._read(objectives, recent)
         missing = {}
         for name, reading in found.items():
             if reading.cells is not None:
                 unread = np.full((len(reading.cells), len(times) - len(recent), 3), np.nan)
                 found[name] = replace(reading, cells=np.concatenate([unread, reading.cells], axis=1))
-                if (reading.cells[..., VALUE] > latency_of(workload_objectives[name]).limit).any():
-                    missing[name] = workload_objectives[name]
+                if (reading.cells[..., VALUE] > latency_of(objectives[name]).limit).any():
+                    missing[name] = objectives[name]
         return found | self._read(missing, times)
 
-    def _read(self, workload_objectives: WorkloadObjectives, times: Floats) -> dict[str, Reading]:
-        sensitive = {
-            name: workload_objective
-            for name, workload_objective in workload_objectives.items()
-            if not latency_of(workload_objective).percentile
-        }
+    def _read(self, objectives: WorkloadObjectives, times: Floats) -> dict[str, Reading]:
+        sensitive = only_sensitive(objectives)
         found = self._read_pressure(sensitive, times) if sensitive else {}
-        return found | self._read_latency(
-            {name: workload_objectives[name] for name in workload_objectives if name not in sensitive}, times
-        )
+        return found | self._read_latency(with_percentile(objectives), times)
 
-    def _read_latency(self, workload_objectives: WorkloadObjectives, times: Floats) -> dict[str, Reading]:
+    def _read_latency(self, objectives: WorkloadObjectives, times: Floats) -> dict[str, Reading]:
         """Replicas are compared with each other, so all use one histogram: the first that measures any of them."""
         searches = self._finder.searches
-        found = {name: Reading(lack=searches[name].lack) for name in workload_objectives}
-        untried = {name: _to_try(searches[name].bounds) for name in workload_objectives}
+        found = {name: Reading(lack=searches[name].lack) for name in objectives}
+        untried = {name: _to_try(searches[name].bounds) for name in objectives}
         finer = dict[str, list[PodMetric]]()
-        for name, histogram, reading in self._read_in_turn(untried, workload_objectives, times):
+        for name, histogram, reading in self._read_in_turn(untried, objectives, times):
             # After a failure the next histogram is not tried: its other values would distort what was learned.
             # The same holds while the buckets prove nothing.
             is_settled = reading.measured or reading.cells is None or bool(reading.undecided)
@@ -122,41 +111,39 @@ class LatencyReader:
             if is_settled and unproven(reading).any():
                 same_requests = (other for other in searches[name].bounds if other.source == histogram.source)
                 finer[name] = [other for other in same_requests if other.metric != histogram.metric]
-        for name, _, reading in self._read_in_turn(finer, workload_objectives, times):
-            found[name] = refined(found[name], reading, workload_objectives[name])
+        for name, _, reading in self._read_in_turn(finer, objectives, times):
+            found[name] = refined(found[name], reading, objectives[name])
         for name, reading in found.items():
             if reading.cells is not None:
                 searches[name].sampled = reading.lack != _STALE
         return found
 
     def _read_in_turn(
-        self, untried: Mapping[str, list[PodMetric]], workload_objectives: WorkloadObjectives, times: Floats
+        self, untried: Mapping[str, list[PodMetric]], objectives: WorkloadObjectives, times: Floats
     ) -> Iterator[tuple[str, PodMetric, Reading]]:
         """Take the first histogram off each workload's list and read it, until all lists are empty."""
         while any(untried.values()):
             groups = defaultdict[PodMetric, dict[str, WorkloadObjective]](dict)
             for name, histograms in untried.items():
                 if histograms:
-                    groups[histograms.pop(0)][name] = workload_objectives[name]
+                    groups[histograms.pop(0)][name] = objectives[name]
             for histogram, group in groups.items():
                 for name, reading in self._read_histogram(histogram, group, times).items():
                     yield name, histogram, reading
 
     def _read_histogram(
-        self, histogram: PodMetric, workload_objectives: WorkloadObjectives, times: Floats
+        self, histogram: PodMetric, objectives: WorkloadObjectives, times: Floats
     ) -> dict[str, Reading]:
         groups = defaultdict[float, dict[str, WorkloadObjective]](dict)
-        for name, workload in workload_objectives.items():
+        for name, workload in objectives.items():
             groups[latency_of(workload).percentile][name] = workload
-        queries = {
-            f"{histogram.name} times": SharedQuery(histogram.sampled_at, workload_objectives, self._with_past(times))
-        }
+        queries = {f"{histogram.name} times": SharedQuery(histogram.sampled_at, objectives, self._with_past(times))}
         for percentile, some in groups.items():
             queries[f"{histogram.name} p{percentile:g}"] = SharedQuery(
                 partial(histogram.quantile, percentile, ranges=RANGES[:1]), some, times
             )
         sampled, *answers = self._queries.ask(queries).values()
-        ownership = check_owners(sampled.series, histogram, workload_objectives)
+        ownership = check_owners(sampled.series, histogram, objectives)
         found: dict[str, Reading] = {}
         for (percentile, some), answer in zip(groups.items(), answers, strict=True):
             cells = _cells(answer.series, histogram, some, times)
@@ -182,12 +169,12 @@ class LatencyReader:
         return found
 
     def _ask_longer(
-        self, histogram: PodMetric, percentile: float, workload_objectives: WorkloadObjectives, times: Floats
+        self, histogram: PodMetric, percentile: float, objectives: WorkloadObjectives, times: Floats
     ) -> Answer:
         """Ask for each longer range in a query of its own. With their matchers, both would be too long for one."""
         queries = {
             f"{histogram.name} p{percentile:g}-over-{span:g}s": SharedQuery(
-                partial(histogram.quantile, percentile, ranges=[span]), workload_objectives, times
+                partial(histogram.quantile, percentile, ranges=[span]), objectives, times
             )
             for span in RANGES[1:]
         }
@@ -198,49 +185,48 @@ class LatencyReader:
         return together
 
     def _bounds(
-        self, histogram: PodMetric, workload_objectives: WorkloadObjectives, cells: Floats, times: Floats
+        self, histogram: PodMetric, objectives: WorkloadObjectives, cells: Floats, times: Floats
     ) -> tuple[dict[str, list[Bounds | None]], dict[str, str]]:
         """Return the bounds of each workload's pods, and the failures. A rollout may bring other bounds."""
 
         def known(name: str) -> list[Bounds | None]:
-            return self._finder.searches[name].bounds_of(histogram, workload_objectives[name].pods.values())
+            return self._finder.searches[name].bounds_of(histogram, objectives[name].pods.values())
 
         def is_outdated(name: str, estimates: Floats, bounds: Bounds | None) -> bool:
             if bounds is None:
                 return math.isfinite(estimates[-1])
             return histogram.native and (
-                histogram.unit_is_assumed
-                or not is_well_within(estimates, bounds, latency_of(workload_objectives[name]))
+                histogram.unit_is_assumed or not is_well_within(estimates, bounds, latency_of(objectives[name]))
             )
 
-        bounds = {name: known(name) for name in workload_objectives}
+        bounds = {name: known(name) for name in objectives}
         outdated = {
-            name: workload_objectives[name]
-            for name, rows in _blocks(workload_objectives)
+            name: objectives[name]
+            for name, rows in _blocks(objectives)
             if (histogram.native or None in bounds[name])
             and any(map(partial(is_outdated, name), cells[rows, :, VALUE], bounds[name], strict=True))
         }
         failures = self._finder.renew_bounds(histogram, outdated, times) if outdated else {}
         return bounds | {name: known(name) for name in outdated}, failures
 
-    def _read_pressure(self, workload_objectives: WorkloadObjectives, times: Floats) -> dict[str, Reading]:
+    def _read_pressure(self, objectives: WorkloadObjectives, times: Floats) -> dict[str, Reading]:
         waits, *others = cgroup_counters(self._policy)
         queries = {
-            f"{waits.name} times": SharedQuery(waits.sampled_at, workload_objectives, self._with_past(times)),
+            f"{waits.name} times": SharedQuery(waits.sampled_at, objectives, self._with_past(times)),
             # A kernel without PSI reports that no task has ever waited.
-            f"{waits.name} rate": SharedQuery(partial(waits.rate, counting=True), workload_objectives, times),
-            **{f"{metric.name} rate": SharedQuery(metric.rate, workload_objectives, times) for metric in others},
+            f"{waits.name} rate": SharedQuery(partial(waits.rate, counting=True), objectives, times),
+            **{f"{metric.name} rate": SharedQuery(metric.rate, objectives, times) for metric in others},
         }
         answers = [*self._queries.ask(queries).values()]
-        cells, periods, cores = (_cells(answer.series, waits, workload_objectives, times) for answer in answers[1:])
-        sampled_at = _table(answers[0].series, waits, workload_objectives, self._with_past(times))
+        cells, periods, cores = (_cells(answer.series, waits, objectives, times) for answer in answers[1:])
+        sampled_at = _table(answers[0].series, waits, objectives, self._with_past(times))
         self._add_ages(cells, sampled_at, times)
-        doubts = _drop_doubtful(cells, workload_objectives, {}, sampled_at=sampled_at, times=times)
+        doubts = _drop_doubtful(cells, objectives, {}, sampled_at=sampled_at, times=times)
         found = {}
-        for name, rows in _blocks(workload_objectives):
+        for name, rows in _blocks(objectives):
             usage = cores[rows, :, VALUE]
             throttled = periods[rows, :, VALUE] * CFS_PERIOD
-            reading = pressure_reading(workload_objectives[name], cells[rows], cores=usage, throttled=throttled)
+            reading = pressure_reading(objectives[name], cells[rows], cores=usage, throttled=throttled)
             if np.isnan(sampled_at[rows]).all():
                 reading = replace(reading, lack=_KUBELETS_NOT_SCRAPED if np.isnan(usage).all() else _PRESSURE_DROPPED)
             found[name] = replace(reading, lack=doubts[name]) if name in doubts else reading
@@ -266,18 +252,18 @@ def _to_try(histograms: Collection[PodMetric]) -> list[PodMetric]:
     return [histogram for histogram in histograms if not histogram.only_refines] or [*histograms]
 
 
-def _blocks(workload_objectives: WorkloadObjectives) -> Iterator[tuple[str, slice]]:
+def _blocks(objectives: WorkloadObjectives) -> Iterator[tuple[str, slice]]:
     """Yield each workload with its rows in a `_table`."""
     first = 0
-    for name, workload_objective in workload_objectives.items():
-        yield name, slice(first, first + len(workload_objective.pods))
-        first += len(workload_objective.pods)
+    for name, workload in objectives.items():
+        yield name, slice(first, first + len(workload.pods))
+        first += len(workload.pods)
 
 
 def _table(
     answer: Sequence[Series],
     metric: PodMetric,
-    workload_objectives: WorkloadObjectives,
+    objectives: WorkloadObjectives,
     times: Floats,
     *,
     merge: bool = False,
@@ -287,18 +273,16 @@ def _table(
     table = tabulate(answer, resolver, times, merge=merge)
     row = {name: at for at, name in enumerate(table.objects)}
     return rows_of(
-        (pod for workload_objective in workload_objectives.values() for pod in workload_objective.pods),
+        (pod for workload in objectives.values() for pod in workload.pods),
         row,
         table.values,
     )
 
 
-def _cells(
-    answer: Sequence[Series], metric: PodMetric, workload_objectives: WorkloadObjectives, times: Floats
-) -> Floats:
+def _cells(answer: Sequence[Series], metric: PodMetric, objectives: WorkloadObjectives, times: Floats) -> Floats:
     """Return the pods' values with the range behind each."""
     cells = np.full(
-        (sum(len(workload_objective.pods) for workload_objective in workload_objectives.values()), len(times), 3),
+        (sum(len(workload.pods) for workload in objectives.values()), len(times), 3),
         np.nan,
     )
     by_range = defaultdict[str | None, list[Series]](list)
@@ -306,7 +290,7 @@ def _cells(
         by_range[series.labels.get(RANGE_LABEL)].append(series)
     for span in reversed(RANGES):
         if some := by_range[f"{span:g}"]:
-            values = _table(some, metric, workload_objectives, times)
+            values = _table(some, metric, objectives, times)
             known = np.isfinite(values) & (values >= 0)
             cells[known, VALUE] = values[known] * metric.unit
             cells[known, RANGE] = span
@@ -315,7 +299,7 @@ def _cells(
 
 def _drop_doubtful(
     cells: Floats,
-    workload_objectives: WorkloadObjectives,
+    objectives: WorkloadObjectives,
     doubts: Mapping[str, Doubt],
     *,
     sampled_at: Floats,
@@ -325,7 +309,7 @@ def _drop_doubtful(
 
     A StatefulSet's new pod has the name of the old one. A sample from before its creation is the old pod's.
     """
-    pods = [(name, key, pod) for name, workload in workload_objectives.items() for key, pod in workload.pods.items()]
+    pods = [(name, key, pod) for name, workload in objectives.items() for key, pod in workload.pods.items()]
     created_at = np.array([pod.created_at for _, _, pod in pods])[:, None]
     doubted_until = np.where(sampled_at < created_at, sampled_at, -np.inf).max(axis=1)
     for row, (_, key, _) in enumerate(pods if doubts else ()):

@@ -39,7 +39,7 @@ class PacedObjectiveReader:
         self._known: dict[str, _Known] = {}
         self._surveyed_at = -math.inf
 
-    def read(self, workload_objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
+    def read(self, objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
         """Return the readings by workload. The past of those within their objective may be left out.
 
         The number of `times` may differ from read to read: with the kubelets or metrics-server, it grows after a start.
@@ -48,8 +48,8 @@ class PacedObjectiveReader:
         known = {
             name: earlier
             for name, earlier in self._known.items()
-            if name in workload_objectives
-            and earlier.workload.latency == workload_objectives[name].latency
+            if name in objectives
+            and earlier.workload.latency == objectives[name].latency
             and times[0] <= earlier.at <= now
         }
         if self._signals.is_survey_due(now, last=self._surveyed_at):
@@ -59,18 +59,12 @@ class PacedObjectiveReader:
                 for name, earlier in known.items()
                 if earlier.whole and self._missing(earlier, len(times)).any()
             }
-        found = self._continued(
-            {name: earlier for name, earlier in known.items() if earlier.whole}, workload_objectives, times
-        )
+        found = self._continued({name: earlier for name, earlier in known.items() if earlier.whole}, objectives, times)
         calm = {name: earlier for name, earlier in known.items() if not earlier.whole}
-        unread = {
-            name: workload_objective
-            for name, workload_objective in workload_objectives.items()
-            if name not in found and name not in calm
-        }
+        unread = {name: workload for name, workload in objectives.items() if name not in found and name not in calm}
         if unread:
             for name, reading in self._reader.read(unread, times, whole=False).items():
-                measured = _Known(workload_objectives[name], reading, now, whole=False)
+                measured = _Known(objectives[name], reading, now, whole=False)
                 found[name] = measured._replace(whole=bool(self._missing(measured, self._averaged).any()))
         self._known = found | calm
         missing = (
@@ -79,13 +73,11 @@ class PacedObjectiveReader:
         )
         self.nodes_with_misses = {pod.node for pods in missing for pod in pods if pod.node}
         readings = {name: measured.reading for name, measured in found.items()}
-        readings |= {
-            name: self._carried(last_read, workload_objectives[name], times) for name, last_read in calm.items()
-        }
-        return {name: readings[name] for name in workload_objectives if name in readings}
+        readings |= {name: self._carried(last_read, objectives[name], times) for name, last_read in calm.items()}
+        return {name: readings[name] for name in objectives if name in readings}
 
     def _continued(
-        self, known: Mapping[str, _Known], workload_objectives: WorkloadObjectives, times: Floats
+        self, known: Mapping[str, _Known], objectives: WorkloadObjectives, times: Floats
     ) -> dict[str, _Known]:
         """Add the new moments to whole readings. One with another histogram, or a gap that ends, is left out."""
         if not known:
@@ -96,13 +88,13 @@ class PacedObjectiveReader:
         settled = min(_settled_until(earlier, step) for earlier in known.values())
         new = min(len(times), max(1, round((now - settled) / step)))
         for name, reading in self._reader.read(
-            {name: workload_objectives[name] for name in known}, times[-new:], whole=True
+            {name: objectives[name] for name in known}, times[-new:], whole=True
         ).items():
             if reading.cells is None:
-                found[name] = _Known(workload_objectives[name], reading, now, whole=True)
+                found[name] = _Known(objectives[name], reading, now, whole=True)
                 continue
             old = known[name]
-            old_cells = _cells_of(old, workload_objectives[name])
+            old_cells = _cells_of(old, objectives[name])
             if old_cells is None or reading.histogram != old.reading.histogram:
                 continue
             if (np.isnan(old_cells[:, -1:, VALUE]) & ~np.isnan(reading.cells[..., VALUE])).any():
@@ -113,7 +105,7 @@ class PacedObjectiveReader:
             cells = np.concatenate([old_cells, _unread(len(old_cells), steps_since)], axis=1)
             cells = _last_columns(cells, len(times))
             cells[:, -new:] = reading.cells
-            found[name] = _Known(workload_objectives[name], replace(reading, cells=cells), now, whole=True)
+            found[name] = _Known(objectives[name], replace(reading, cells=cells), now, whole=True)
         return found
 
     def _carried(self, known: _Known, workload: WorkloadObjective, times: Floats) -> Reading:

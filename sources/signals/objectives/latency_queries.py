@@ -245,13 +245,13 @@ def series_selector(metric: str, *matchers: str) -> str:
     return f"{metric}{{{','.join(filter(None, matchers))}}}"
 
 
-def pod_patterns(workload_objectives: WorkloadObjectives) -> PodPatterns:
+def pod_patterns(objectives: WorkloadObjectives) -> PodPatterns:
     """Return patterns for at least the pods of these workloads."""
     prefixes = set[str]()
-    for name, workload_objective in workload_objectives.items():
+    for name, workload in objectives.items():
         prefix = name.partition("/")[2][:_LONGEST_PREFIX]
-        prefixes.update(prefix if pod.name.startswith(prefix) else pod.name for pod in workload_objective.pods.values())
-    namespaces = any_of({name.partition("/")[0] for name in workload_objectives})
+        prefixes.update(prefix if pod.name.startswith(prefix) else pod.name for pod in workload.pods.values())
+    namespaces = any_of({name.partition("/")[0] for name in objectives})
     return PodPatterns(json.dumps(namespaces), json.dumps(f"({any_of(prefixes)}).*"))
 
 

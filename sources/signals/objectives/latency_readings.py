@@ -46,7 +46,7 @@ class Reading:
 class ObjectiveReader(Protocol):
     """Measures objectives in one line. Failures become a `lack`, and are never raised."""
 
-    def read(self, workload_objectives: WorkloadObjectives, times: Floats, /, *, whole: bool) -> Mapping[str, Reading]:
+    def read(self, objectives: WorkloadObjectives, times: Floats, /, *, whole: bool) -> Mapping[str, Reading]:
         """Return the readings by workload. Unless `whole`, the past of those within their objective may be left out."""
         ...
 
@@ -56,19 +56,25 @@ def unreadable(failure: str) -> str:
     return f"Prometheus could not be read: {failure}"
 
 
-def in_force(workload_objectives: WorkloadObjectives) -> dict[str, WorkloadObjective]:
+def in_force(objectives: WorkloadObjectives) -> dict[str, WorkloadObjective]:
     """Return the objectives that are to be measured."""
-    return {
-        name: workload_objective
-        for name, workload_objective in workload_objectives.items()
-        if workload_objective.pods and not workload_objective.problem
-    }
+    return {name: workload for name, workload in objectives.items() if workload.pods and not workload.problem}
 
 
 def latency_of(workload: WorkloadObjective) -> LatencyObjective:
     """Return the objective of a workload that is `in_force`."""
     assert workload.latency is not None  # noqa: S101  # narrows the type
     return workload.latency
+
+
+def with_percentile(objectives: WorkloadObjectives) -> dict[str, WorkloadObjective]:
+    """Return the objectives in force that a histogram measures."""
+    return {name: workload for name, workload in objectives.items() if latency_of(workload).percentile}
+
+
+def only_sensitive(objectives: WorkloadObjectives) -> dict[str, WorkloadObjective]:
+    """Return the objectives in force that CPU pressure measures."""
+    return {name: workload for name, workload in objectives.items() if not latency_of(workload).percentile}
 
 
 def rows_of(pods: Iterable[str], row: Mapping[str, int], values: Floats) -> Floats:
@@ -98,7 +104,7 @@ def pressure_reading(
 
 
 def with_readings(
-    history: SignalHistory, workload_objectives: WorkloadObjectives, readings: Mapping[str, Reading]
+    history: SignalHistory, objectives: WorkloadObjectives, readings: Mapping[str, Reading]
 ) -> SignalHistory:
     """Return a history with a grid for each indicator, and with why workloads are not measured."""
     slos = dict(history.slos)
@@ -109,14 +115,14 @@ def with_readings(
     bounds = dict(history.latency_bounds)
     partly_measured = dict(history.partly_measured)
     for name, reading in readings.items():
-        workload_objective = workload_objectives[name]
+        workload = objectives[name]
         bounds |= reading.bounds
         if (reason := reading.undecided or reading.doubt) and reading.measured:
             partly_measured[name] = f"some replicas are not measured: {reason}"
         if reading.cells is not None:
-            pods[latency_of(workload_objective).indicator] += workload_objective.pods
-            blocks[latency_of(workload_objective).indicator].append(reading.cells)
-        ready = (pod.ready_since for pod in workload_objective.pods.values() if pod.ready_since is not None)
+            pods[latency_of(workload).indicator] += workload.pods
+            blocks[latency_of(workload).indicator].append(reading.cells)
+        ready = (pod.ready_since for pod in workload.pods.values() if pod.ready_since is not None)
         if not reading.measured and history.times[-1] - min(ready, default=np.inf) >= _WARM_UP:
             lacks[name] = reading.lack
     for indicator, names in pods.items():

@@ -53,7 +53,7 @@ class _Ownership(NamedTuple):
     doubts: Mapping[str, Doubt]
 
 
-def check_owners(answer: Sequence[Series], histogram: PodMetric, workload_objectives: WorkloadObjectives) -> _Ownership:
+def check_owners(answer: Sequence[Series], histogram: PodMetric, objectives: WorkloadObjectives) -> _Ownership:
     """Judge the answer to `PodMetric.sampled_at`."""
     all_labels = labels_in(answer)
     label_names = set[str]().union(*all_labels) - set(histogram.labels)
@@ -66,7 +66,7 @@ def check_owners(answer: Sequence[Series], histogram: PodMetric, workload_object
     for position, name in enumerate(pod_names):
         positions[name].append(position)
     doubts = {}
-    for workload_name, workload in workload_objectives.items():
+    for workload_name, workload in objectives.items():
         all_are_seen = _all_are_seen(workload, positions)
         for name, pod in workload.pods.items():
             own = positions.get(name, [])

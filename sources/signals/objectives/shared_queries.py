@@ -31,7 +31,7 @@ class SharedQuery(NamedTuple):
     """A query for some workloads. `write` returns its text for some pods, or for all."""
 
     write: Callable[[PodPatterns | None], str]
-    workload_objectives: WorkloadObjectives
+    objectives: WorkloadObjectives
     times: Floats
 
 
@@ -85,7 +85,7 @@ class SharedQueryRunner:
                 elif _is_too_large(error) and self._halve(part):
                     parts += self._split(*part)
                 else:
-                    answer.lacks |= dict.fromkeys(part.query.workload_objectives, unreadable(result.words))
+                    answer.lacks |= dict.fromkeys(part.query.objectives, unreadable(result.words))
                     if self._has_answered and _is_timeout(error):
                         self._halve(part)  # for the next reading: this one has waited enough
         self._errors.tell_all({title: next(iter(answer.lacks.values()), None) for title, answer in found.items()})
@@ -94,15 +94,15 @@ class SharedQueryRunner:
     def _split(self, title: str, query: SharedQuery) -> Iterator[_Part]:
         groups = defaultdict[int, dict[str, WorkloadObjective]](dict)
         cuts = self._cuts.get(title, [])
-        for name, workload_objective in query.workload_objectives.items():
-            groups[bisect_right(cuts, name.partition("/")[0])][name] = workload_objective
+        for name, workload in query.objectives.items():
+            groups[bisect_right(cuts, name.partition("/")[0])][name] = workload
         parts = groups.values() if JOINED in title else chain.from_iterable(map(_in_portions, groups.values()))
-        return (_Part(title, query._replace(workload_objectives=some)) for some in parts)
+        return (_Part(title, query._replace(objectives=some)) for some in parts)
 
     def _halve(self, part: _Part) -> bool:
         if JOINED in part.title:  # its buckets name no namespace, so each half would read them all
             return False
-        namespaces = sorted({name.partition("/")[0] for name in part.query.workload_objectives})
+        namespaces = sorted({name.partition("/")[0] for name in part.query.objectives})
         self._heavy_at[part.title] = part.query.times.item(-1)
         if len(namespaces) == 1 or len(self._cuts.get(part.title, ())) >= _MOST_CUTS:
             return False
@@ -112,15 +112,11 @@ class SharedQueryRunner:
     def _run_all(self, parts: list[_Part]) -> list[tuple[_Part, Sequence[Series] | QueryFailure, QueryError | None]]:
         if len(self._timeouts) >= _MOST_TIMEOUTS:
             return [(part, QueryFailure(str(self._timeouts[-1])), None) for part in parts]
-        by_text = {
-            titled(part.title, part.query.write(pod_patterns(part.query.workload_objectives))): part for part in parts
-        }
+        by_text = {titled(part.title, part.query.write(pod_patterns(part.query.objectives))): part for part in parts}
         errors: dict[str, QueryError | None] = dict.fromkeys(by_text)
 
         def run(text: str) -> Sequence[Series]:
-            pod_count = sum(
-                len(workload_objective.pods) for workload_objective in by_text[text].query.workload_objectives.values()
-            )
+            pod_count = sum(len(workload.pods) for workload in by_text[text].query.objectives.values())
             is_large = 2 * pod_count > _MOST_PODS
             try:
                 with self._open if is_large else nullcontext():
@@ -146,7 +142,7 @@ class SharedQueryRunner:
             busy = isinstance(error, QueryRefused) and is_overloaded(error)
             if len(text) <= _LONG_QUERY or busy or (_is_too_large(error) and len(text) <= _LONGEST_QUERY):
                 raise
-        wider = pod_patterns(query.workload_objectives)._replace(names='".+"') if title in self._cuts else None
+        wider = pod_patterns(query.objectives)._replace(names='".+"') if title in self._cuts else None
         return self._evaluate(titled(title, query.write(wider)), query.times)
 
     def _evaluate(self, text: str, times: Floats) -> Sequence[Series]:
@@ -155,17 +151,17 @@ class SharedQueryRunner:
         return self._source.range(text, Span(start=times.item(0), end=times.item(-1), step=self._step))
 
 
-def _in_portions(workload_objectives: WorkloadObjectives) -> Iterator[WorkloadObjectives]:
+def _in_portions(objectives: WorkloadObjectives) -> Iterator[WorkloadObjectives]:
     """Yield the workloads in groups of up to `_MOST_PODS` pods. A larger one is a group of its own."""
     some = dict[str, WorkloadObjective]()
     pods = 0
-    for name in sorted(workload_objectives):
-        if some and pods + len(workload_objectives[name].pods) > _MOST_PODS:
+    for name in sorted(objectives):
+        if some and pods + len(objectives[name].pods) > _MOST_PODS:
             yield some
             some = {}
             pods = 0
-        some[name] = workload_objectives[name]
-        pods += len(workload_objectives[name].pods)
+        some[name] = objectives[name]
+        pods += len(objectives[name].pods)
     yield some
 
 

@@ -130,10 +130,10 @@ class ScreeningReader(PrometheusReader):
             found.add(self._read_history(of_slos, at, span))
         return found
 
-    def _measure_objectives(self, workload_objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
+    def _measure_objectives(self, objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
         if not (self._policy.signals.calm_step and self._inventory().history):
-            return super()._measure_objectives(workload_objectives, times)
-        return self._paced_objectives.read(workload_objectives, times)
+            return super()._measure_objectives(objectives, times)
+        return self._paced_objectives.read(objectives, times)
 
     def _read_newest(
         self, texts: dict[str, str], at: float, *, also: Mapping[str, Collection[str]] | None = None

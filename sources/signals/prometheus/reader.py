@@ -17,12 +17,7 @@ from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistor
 from sources.prometheus.responses import DateHeader, Series, Span
 from sources.runtime import Clock, SystemClock
 from sources.signals import background, queries
-from sources.signals.grids import (
-    NodeNameResolver,
-    SampleTable,
-    align_to_step,
-    grid_of,
-)
+from sources.signals.grids import NodeNameResolver, SampleTable, align_to_step, grid_of
 from sources.signals.history import HistoryCache
 from sources.signals.objectives.latency import LatencyReader
 from sources.signals.objectives.latency_queries import throttled_share
@@ -145,13 +140,13 @@ class PrometheusReader:
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, NODE_FIELDS) | queries.slo_queries(self._policy)
         found = self._reported(self._read_span(texts, at, span))
-        workload_objectives = in_force(self._inventory().workload_objectives)
-        readings = self._read_objectives(workload_objectives, found) if workload_objectives else {}
+        objectives = in_force(self._inventory().workload_objectives)
+        readings = self._read_objectives(objectives, found) if objectives else {}
         if (skew := self._clock_skew(at=at, began=began)) is not None:
             found = self._discard_results(found, skew)
-            readings = dict.fromkeys(workload_objectives, Reading(lack=skew))
+            readings = dict.fromkeys(objectives, Reading(lack=skew))
         history = self._history(found, workloads=False)
-        return with_readings(history, workload_objectives, readings) if workload_objectives else history
+        return with_readings(history, objectives, readings) if objectives else history
 
     def _clock_skew(self, *, at: float, began: float) -> str | None:
         """Return how far Prometheus' clock is ahead, if it is too far.
@@ -165,13 +160,13 @@ class PrometheusReader:
             return suspicion
         return clock_skew(dated, at=server_time, began=self._clock.monotonic())
 
-    def _read_objectives(self, workload_objectives: WorkloadObjectives, load: QueryRound) -> Mapping[str, Reading]:
+    def _read_objectives(self, objectives: WorkloadObjectives, load: QueryRound) -> Mapping[str, Reading]:
         if self._policy.signals.resources and load.errors and not load.tables:  # do not wait for it a second time
-            return dict.fromkeys(workload_objectives, Reading(lack=unreadable(next(iter(load.errors.values())))))
-        return self._measure_objectives(workload_objectives, load.times)
+            return dict.fromkeys(objectives, Reading(lack=unreadable(next(iter(load.errors.values())))))
+        return self._measure_objectives(objectives, load.times)
 
-    def _measure_objectives(self, workload_objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
-        return self.objective_reader.read(workload_objectives, times, whole=self._inventory().history is None)
+    def _measure_objectives(self, objectives: WorkloadObjectives, times: Floats) -> Mapping[str, Reading]:
+        return self.objective_reader.read(objectives, times, whole=self._inventory().history is None)
 
     @cached_property
     def objective_reader(self) -> ObjectiveReader:

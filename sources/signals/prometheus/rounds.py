@@ -11,18 +11,9 @@ from policies.values.signals import Floats, Grid
 from sources.prometheus.responses import Series
 from sources.runtime import COLLECTOR
 from sources.signals import queries
-from sources.signals.grids import (
-    Ages,
-    ResolvedNames,
-    SampleTable,
-    ages_of,
-    grid_of,
-    tabulate,
-)
+from sources.signals.grids import Ages, ResolvedNames, SampleTable, ages_of, grid_of, tabulate
 from sources.signals.prometheus.resolvers import NameResolvers
-from sources.signals.queries import (
-    QueryFailure,
-)
+from sources.signals.queries import QueryFailure
 from sources.signals.reader import NO_SERIES, Inventory
 
 NODE_FIELDS: Final = ("node", "available", "cache", "pressure", "age")
