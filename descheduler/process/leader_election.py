@@ -3,6 +3,9 @@
 Another holder is presumed dead when the Lease has not changed for `duration`; its renewTime is ignored because its
 clock may be wrong. This process stops leading `deadline` after the *start* of its last successful renewal, before
 another can take over.
+
+`kubernetes.leaderelection` goes by the wall clock, and its requests have no deadline. With it, a clock that is set or a
+request that hangs could leave two leaders evicting at once.
 """
 
 import logging

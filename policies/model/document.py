@@ -3,6 +3,8 @@
 Scalars follow YAML 1.2's core schema, not PyYAML's 1.1: `off` is a string, `80e9` a number, and `1:30` is not
 sexagesimal. Aliases and tags are rejected so that every line can be read on its own. Duplicate keys are rejected as
 ambiguous.
+
+PyYAML's loaders keep no lines, so with them an error could not point to its place in the file.
 """
 
 import re
