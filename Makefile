@@ -85,8 +85,8 @@ format: $(INSTALLED) ## format the code and apply ruff's automatic fixes
 .PHONY: docs
 docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (unit tests fail if they are stale)
 	$(BIN)/python -m manual
-	$(BIN)/python -m bayplan.doctor.crds
-	$(BIN)/python -m bayplan.chart_schema
+	$(BIN)/python -m manual.crd_outlines
+	$(BIN)/python -m manual.chart_schema
 	$(BIN)/python -m releasing.pages
 
 .PHONY: site

@@ -4,11 +4,14 @@ Scheduling and eviction decisions do not belong here, but in `policies/`. Read `
 
 * `assess/`, `doctor/`, `explain/`, `report/` and `status/` are the commands that look at a cluster and change nothing.
 * `controls/` pauses Bayplan and undoes what it has started. `services/` starts the long-running processes.
-* `plan/` and `policy/` are the commands of those names, and `importing/` translates a descheduler's policy.
+* `plan/`, `policy/`, `page.py` and `snapshot.py` are the commands of those names.
 * `trials/`, `trace.py` and `demo.py` try a policy on the simulated cluster.
-* `cluster/` and `slo/` hold what several commands read from a live cluster.
 
-To add a command, give it a line in `cli.py` and in `docs/reference/`. Print through `terminal.py`, which escapes
-control characters. Read files with `sources/input_files.py`, and write them with `sources/output_files.py`. Choose the
-policy with `policy/choice.py`, and reach its signals with `cluster/signals.py`.
+No command imports another. What several of them need is in the other folders, above all in `cluster/` and
+`installation/`.
+
+To add a command, give it a line in `cli.py`, and a place in the layers of `pyproject.toml`. Print through
+`terminal.py`, which escapes control characters. Read files with `sources/input_files.py`, and write them with
+`sources/output_files.py`. Choose the policy with `cluster/policy_choice.py`, and reach its signals with
+`cluster/signals.py`.
 """

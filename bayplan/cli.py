@@ -141,7 +141,7 @@ _TASKS: Final = {
         "replay": LazyCommand(
             "bayplan.trials.commands", "replay", "Replay a recording to see what a policy would have done."
         ),
-        "snapshot": LazyCommand("bayplan.cluster.access", "snapshot", "Save the cluster's state for offline analysis."),
+        "snapshot": LazyCommand("bayplan.snapshot", "snapshot", "Save the cluster's state for offline analysis."),
         "trace": LazyCommand(
             "bayplan.trace", "trace", "Generate workload traces and use them to benchmark the planner."
         ),

@@ -1,4 +1,7 @@
-"""Reads the schedules of CronJobs and of Karpenter's budgets."""
+"""Reads the schedules of CronJobs and of Karpenter's budgets, as Kubernetes does.
+
+croniter expands the fields. It also takes syntax that Kubernetes refuses, and reads `9-9` as every hour.
+"""
 
 import re
 from collections.abc import Sequence
@@ -6,70 +9,52 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Final
 
-DAYS: Final = ("Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat")
-_MONTHS: Final = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
-_NICKNAMES: Final = {
-    "@hourly": "0 * * * *",
-    "@daily": "0 0 * * *",
-    "@midnight": "0 0 * * *",
-    "@weekly": "0 0 * * 0",
-    "@monthly": "0 0 1 * *",
-    "@yearly": "0 0 1 1 *",
-    "@annually": "0 0 1 1 *",
-}
+from croniter import croniter
+
+_FIELDS: Final = 5
+_EXTENSION: Final = re.compile(r"#|(?<![a-z@])[hlrw](?![a-z])")  # such as `L` for the last day of a month
+_RANGE: Final = re.compile(r"(\w+)-(\w+)(?:/0*[1-9]\d*)?")
+_NUMBERS: Final = {name: number for names in croniter.ALPHACONV for name, number in names.items()}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Crontab:
-    """A schedule. `starts` are minutes of the day. `either_day` is set if both kinds of day are restricted."""
+    """A schedule: the values of each field, with 0 for Sunday. `fields` are as written, or as a nickname means them."""
 
-    starts: Sequence[int]
+    fields: Sequence[str]
+    minutes: Sequence[int]
+    hours: Sequence[int]
     days: Sequence[int]
     months: Sequence[int]
     weekdays: Sequence[int]
-    either_day: bool
+
+    @property
+    def starts(self) -> list[int]:
+        """The minutes of the day at which it starts."""
+        return [hour * 60 + minute for hour in self.hours for minute in self.minutes]
 
     def runs_on(self, day: date) -> bool:
-        """Return whether the schedule starts anything on a day."""
-        matches = day.day in self.days, day.isoweekday() % len(DAYS) in self.weekdays
-        return day.month in self.months and (any(matches) if self.either_day else all(matches))
-
-
-def split_fields(text: str) -> list[str]:
-    """Return the fields of a schedule, or those that its nickname stands for."""
-    return _NICKNAMES.get(text, text).replace("?", "*").split()
+        """Return whether it starts anything on a day. If both kinds of day are restricted, either is enough."""
+        _, _, day_field, _, weekday_field = self.fields
+        matches = day.day in self.days, day.isoweekday() % 7 in self.weekdays
+        return day.month in self.months and (all(matches) if "*" in {day_field, weekday_field} else any(matches))
 
 
 def parse_crontab(text: str) -> Crontab:
     """Parse five fields or a nickname. Raises ValueError if the text is neither."""
-    minute, hour, day, month, weekday = split_fields(text)
-    return Crontab(
-        starts=[start_hour * 60 + at for start_hour in field_values(hour, 0, 23) for at in field_values(minute, 0, 59)],
-        days=field_values(day, 1, 31),
-        months=field_values(_numbered(month, _MONTHS, first=1), 1, len(_MONTHS)),
-        weekdays=weekday_values(weekday),
-        either_day="*" not in {day, weekday},
+    parsed = croniter(_RANGE.sub(_plain_range, text.lower().replace("?", "*")))
+    if len(parsed.expanded) != _FIELDS or _EXTENSION.search(text.lower()):
+        raise ValueError(f"expected five fields of a crontab, got {text!r}")
+    minutes, hours, days, months, weekdays = (
+        range(low, high + 1) if "*" in values else [*map(int, values)]
+        for values, (low, high) in zip(parsed.expanded, croniter.RANGES, strict=False)
     )
+    return Crontab(fields=parsed.expressions, minutes=minutes, hours=hours, days=days, months=months, weekdays=weekdays)
 
 
-def weekday_values(field: str) -> list[int]:
-    """Return the days of a field such as `mon-fri`, with 0 for Sunday. Raises ValueError if it is invalid."""
-    return sorted({day % len(DAYS) for day in field_values(_numbered(field, DAYS, first=0), 0, len(DAYS))})
-
-
-def _numbered(field: str, names: Sequence[str], *, first: int) -> str:
-    return re.sub("[a-zA-Z]+", lambda name: str(first + names.index(name[0].title())), field)
-
-
-def field_values(field: str, low: int, high: int) -> list[int]:
-    """Return the values of a crontab's field, such as `*/15` or `1-5,7`. Raises ValueError if it is invalid."""
-    found: set[int] = set()
-    for part in field.split(","):
-        span, _, step = part.partition("/")
-        first, _, last = (f"{low}-{high}" if span == "*" else span).partition("-")
-        start = int(first)
-        end = int(last or (high if step else first))
-        if not low <= start <= end <= high or int(step or 1) < 1:
-            raise ValueError(field)
-        found.update(range(start, end + 1, int(step or 1)))
-    return sorted(found)
+def _plain_range(found: re.Match[str]) -> str:
+    """Refuse a range that runs backwards, and write one that has a single value as that value."""
+    first, last = (int(_NUMBERS.get(end, end)) for end in found.groups())
+    if first > last:
+        raise ValueError(f"expected a rising range, got {found[0]!r}")
+    return found[0] if first < last else found[1]

@@ -8,9 +8,10 @@ import sys
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
+from itertools import takewhile
 from pathlib import Path
 from statistics import median
-from typing import Final, NoReturn, Protocol
+from typing import Final
 
 import click
 from rich.box import SIMPLE_HEAD
@@ -121,14 +122,6 @@ def _render_assertion(claim: ScenarioAssertion) -> Text:
     return Text.assemble((mark, style), f" {claim.sentence}", (f" ({claim.evidence})" if claim.evidence else "", "dim"))
 
 
-class Screen(Protocol):
-    """The display of a run in progress."""
-
-    def show(self, frame: ScenarioFrame) -> None:
-        """Display one frame."""
-        ...
-
-
 @click.command()
 @click.option("--plain", is_flag=True, help="Print plain lines instead of live tables.")
 @click.option(
@@ -191,57 +184,29 @@ def _writing(file: Path) -> Iterator[None]:
 
 def _run_scenario(story: ScenarioRun, title: str, out: Console, *, plain: bool, stop: threading.Event) -> None:
     """Run and display the scenario once."""
-    with closing(story), _screen(title, out, plain=plain) as screen:
-        for frame in story.tell():
-            if stop.is_set():
-                break
-            screen.show(frame)
+    show = _show_lines if plain or not out.is_terminal else _show_tables
+    with closing(story):
+        show(takewhile(lambda _: not stop.is_set(), story.tell()), title, out)
     if stop.is_set():
-        _interrupted(out)
+        out.print("interrupted; the simulation has been stopped")
+        raise SystemExit(Exit.INTERRUPTED)
 
 
-def _interrupted(out: Console) -> NoReturn:
-    out.print("interrupted; the simulation has been stopped")
-    raise SystemExit(Exit.INTERRUPTED)
-
-
-@contextmanager
-def _screen(title: str, out: Console, *, plain: bool) -> Iterator[Screen]:
-    if plain or not out.is_terminal:
-        out.print(title, markup=False)
-        yield _Lines(out)
-        return
-    with Live(console=out, auto_refresh=False, transient=True) as live:
-        tables = _Tables(title, live)
-        yield tables
-    out.print(title, *tables.told, sep="\n", markup=False)
-
-
-class _Lines:
-    """A display that prints events as plain lines."""
-
-    def __init__(self, out: Console) -> None:
-        self._out = out
-
-    def show(self, frame: ScenarioFrame) -> None:
-        """Print the frame's events."""
+def _show_lines(frames: Iterable[ScenarioFrame], title: str, out: Console) -> None:
+    out.print(title, markup=False)
+    for frame in frames:
         for line in _timestamped_events(frame):
-            self._out.print(line, markup=False, soft_wrap=True)
+            out.print(line, markup=False, soft_wrap=True)
 
 
-class _Tables:
-    """Live tables on a terminal."""
-
-    def __init__(self, title: str, live: Live) -> None:
-        self.told: list[str] = []
-        self._title = title
-        self._live = live
-
-    def show(self, frame: ScenarioFrame) -> None:
-        """Redraw the tables."""
-        self.told += _timestamped_events(frame)
-        drawn = render_progress(self._title, frame.moment, self.told, height=self._live.console.height)
-        self._live.update(drawn, refresh=True)
+def _show_tables(frames: Iterable[ScenarioFrame], title: str, out: Console) -> None:
+    """Redraw the tables for each frame. Only the events stay on the screen afterwards."""
+    told: list[str] = []
+    with Live(console=out, auto_refresh=False, transient=True) as live:
+        for frame in frames:
+            told += _timestamped_events(frame)
+            live.update(render_progress(title, frame.moment, told, height=out.height), refresh=True)
+    out.print(title, *told, sep="\n", markup=False)
 
 
 def _timestamped_events(frame: ScenarioFrame) -> list[str]:

@@ -54,7 +54,7 @@ def helm_command(verb: str, *flags: str, namespace: str = DEFAULT_NAMESPACE, rel
     return " ".join(filter(None, map(str.strip, words)))
 
 
-def upgrade_command(*, namespace: str = DEFAULT_NAMESPACE, release: str = "bayplan") -> str:
+def upgrade_command(*, namespace: str, release: str) -> str:
     """Return the one command that applies a changed values file. The chart's _notes.tpl prints the same.
 
     `--reuse-values` keeps what the release has and the file lacks, such as `enforce`. It cannot remove a key, so advice

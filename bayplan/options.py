@@ -10,11 +10,13 @@ from pathlib import Path
 from typing import Any, Final
 
 import click
+from pydantic import ValidationError
 
-from bayplan.services.logs import LogFormat, LogLevel
+from bayplan.logs import LogFormat, LogLevel
 from policies.model.fields import seconds
 from policies.model.presets import DEFAULT_PRESET, preset_names
 from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
+from policies.model.signals import Prometheus
 
 DEFAULT_NAMESPACE: Final = "bayplan-system"
 DEFAULT_POLICY: Final = Path("/etc/bayplan/policy.yaml")
@@ -344,3 +346,20 @@ html_option = click.option(
     callback=in_writable_folder,
     help="Also write an interactive, self-contained HTML report to this file.",
 )
+
+
+def check_destination(file: Path) -> None:
+    """Reject a file that cannot be saved, before the cluster is read, which can take minutes."""
+    if str(file) == "-":
+        raise click.UsageError("expected a file name, got `-`: this command cannot write to standard output")
+    if not file.resolve().parent.is_dir():
+        raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
+
+
+def checked_prometheus_url(url: str) -> str:
+    """Validate `--prometheus-url` and return it in the form that a policy stores."""
+    try:
+        return Prometheus(url=url).url
+    except ValidationError as error:
+        message = error.errors()[0]["msg"].removeprefix("Value error, ")
+        raise click.BadParameter(message, param_hint="--prometheus-url") from error

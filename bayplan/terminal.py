@@ -1,4 +1,4 @@
-"""Write to the terminal: the one filter for control characters, and the line that shows progress.
+"""Write to the terminal: the one filter for control characters, plain columns, and the line that shows progress.
 
 Labels, error messages and file names come from people whom the reader may not trust. Printed raw, an escape sequence
 would command the terminal, and a line break would forge a line of Bayplan's.
@@ -12,7 +12,7 @@ import shutil
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from typing import Final, TextIO
@@ -169,3 +169,9 @@ def progress(title: str) -> Iterator[Task]:
         if not _PROGRESS.tasks:
             with _PROGRESS.hidden():
                 pass
+
+
+def columns(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return each row as a line, with its cells padded to columns."""
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths, strict=False)) for row in rows]

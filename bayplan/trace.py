@@ -14,9 +14,9 @@ from pydantic.alias_generators import to_camel
 from rich.box import SIMPLE_HEAD
 from rich.table import Table
 
+from bayplan.cluster.policy_choice import given_policy
 from bayplan.exits import BadSnapshot, NotInstalled
 from bayplan.options import POLICY_NAME, duration, policy_file
-from bayplan.policy.choice import given_policy
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.policy import DEFAULT_SCHEDULER, Policy

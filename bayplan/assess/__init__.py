@@ -2,11 +2,11 @@
 
 It changes nothing in the cluster. Read `assessment.py` first: it runs the steps.
 
-* `reading.py` gathers the input, and `fitting/` finds out what an installation has to fit.
-* `mobility.py` runs the safety checks on each pod, and `ways_out.py` tries the changes that would let a pod move.
+* `bayplan/gathering/` reads the input, and `fitting/` finds out what an installation has to fit.
+* `mobility.py` runs the safety checks on each pod, and `bayplan/mobility/` finds what would let a pod move.
 * From those results, `workloads.py` makes a row for each workload, and `proposals.py` the lines of a policy.
 * `summary.py` and `wording.py` put the findings into words for `screen.py`, `report.py` and `export.py`.
 * `advice.py` writes the commands to run next, and `own_scheduler.py` the file for the cluster's kube-scheduler.
 
-`bayplan plan solve --consolidate` also uses `reading.py` and `fewer_nodes.py`, so the two commands agree.
+`bayplan plan solve --consolidate` also uses `bayplan/gathering/` and `bayplan/fewer_nodes/`, so the two agree.
 """

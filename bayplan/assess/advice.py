@@ -197,10 +197,10 @@ def _namespaces(assessment: Assessment) -> list[str]:
     held = {name for protected in assessment.mobility.holds for name in protected.names}
     served = _by_namespace(pods)
     causes = (cause.workload for overload in assessment.overloads for cause in overload.causes)
-    troubled = _by_namespace((*causes, *(trouble.pod for trouble in assessment.waiting)))
+    affected = _by_namespace((*causes, *(trouble.pod for trouble in assessment.waiting)))
     movable = _by_namespace(pod for pod in pods if pod not in held)
     enrollable = _enrollable(served, assessment.layout)  # Prometheus also remembers namespaces that are gone
-    choices = ([*troubled], _largest_first(movable), _largest_first(served))
+    choices = ([*affected], _largest_first(movable), _largest_first(served))
     allowed = ([name for name in names if name in enrollable] for names in choices)
     return next(filter(None, allowed), [])[:_MOST_NAMESPACES]
 

@@ -7,23 +7,24 @@ from typing import Final
 
 import numpy as np
 
-from bayplan.assess.drains import DrainOutlook, is_own_descheduler, preview_drains, with_missing_nodes
-from bayplan.assess.fewer_nodes import Search, consolidate_inputs, find_unsized, why_requests_mislead
+from bayplan.assess.drains import DrainOutlook, preview_drains, with_missing_nodes
 from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
 from bayplan.assess.health import Health, check_health
-from bayplan.assess.inputs import AssessInputs, Basis, policy_of
 from bayplan.assess.layout import Layout, LayoutChoice, choose_layout
 from bayplan.assess.mobility import Mobility, PodVerdicts
 from bayplan.assess.objectives import ServiceRow, list_services
-from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
 from bayplan.assess.pods import PodTrouble, find_misplaced, find_stuck, find_waiting
 from bayplan.assess.proposals import Proposals, propose_settings
 from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import NodeRequests, sample_workloads, sum_requests
 from bayplan.assess.workloads import WorkloadRow, WorkloadTable, with_objectives
+from bayplan.cluster.policy_choice import ChosenPolicy, Origin, default_choice
+from bayplan.fewer_nodes.search import Search, consolidate_inputs, find_unsized, why_requests_mislead
+from bayplan.fewer_nodes.wording import pins_by_check
+from bayplan.gathering.inputs import AssessInputs, Basis, policy_of
+from bayplan.gathering.overload import Overload, Workloads, find_causes, find_overloads
+from bayplan.gathering.reading import is_own_descheduler
 from bayplan.options import DEFAULT_NAMESPACE
-from bayplan.plan.consolidation import pins_by_check
-from bayplan.policy.choice import ChosenPolicy, Origin, default_choice
 from bayplan.terminal import Task, progress
 from policies.eviction.checks.work_in_progress import find_workers
 from policies.feasibility.occupancy import Occupancy
@@ -76,7 +77,7 @@ class Assessment:
     by_signals: bool = False
     judged_by: ChosenPolicy = field(default_factory=default_choice)
     estimated_for: ChosenPolicy | None = None
-    hot_now: list[Overload] | None = None
+    overloaded_now: list[Overload] | None = None
     drains: DrainOutlook | None = None
     layout: LayoutChoice = field(default_factory=LayoutChoice)
     partial: str | None = None
@@ -175,7 +176,7 @@ class _Assessor:
             mobility = self._verdicts.count()
             proposals = self._propose_settings()
             drains = self._preview_drains()
-        overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
+        overloads = find_overloads(use) if use.step or inputs.overloaded_now is None else [*inputs.overloaded_now]
         estimated_for = self._chosen if _is_modelled(self._policy) else default_choice()
         gain = None
         samples = {}
@@ -217,7 +218,7 @@ class _Assessor:
             by_signals=inputs.snapshot is not None and inputs.snapshot.is_measured,
             judged_by=self._chosen,
             estimated_for=estimated_for if gain else None,
-            hot_now=inputs.hot_now,
+            overloaded_now=inputs.overloaded_now,
             drains=drains,
             layout=self._layout,
             partial=inputs.partial,

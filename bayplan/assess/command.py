@@ -17,25 +17,27 @@ from click.core import ParameterSource
 from bayplan.assess.advice import Invocation, next_commands
 from bayplan.assess.assessment import Assessment, assess_cluster
 from bayplan.assess.export import as_csv, as_json
-from bayplan.assess.fewer_nodes import DEFAULT_PAST_DAYS
 from bayplan.assess.images import how_to_push
-from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.installation import with_installation
 from bayplan.assess.layout import Layout
-from bayplan.assess.live_inputs import with_server_version
 from bayplan.assess.policy_text import write_policy_text
-from bayplan.assess.reading import read_cluster, read_files, with_saved_installations
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.assess.values_text import is_unedited, write_values_text
 from bayplan.cluster.access import ClusterAccess, cluster_connection
+from bayplan.cluster.policy_choice import ChosenPolicy, Origin, given_policy
 from bayplan.examples import examples
 from bayplan.exits import Exit
+from bayplan.fewer_nodes.search import DEFAULT_PAST_DAYS
+from bayplan.gathering.inputs import AssessInputs
+from bayplan.gathering.live_inputs import with_server_version
+from bayplan.gathering.reading import read_cluster, read_files, with_saved_installations
 from bayplan.helm import VALUES_FILE, own_kubeconfig
 from bayplan.options import (
     DEFAULT_NAMESPACE,
     POLICY_NAME,
     check_whole,
+    checked_prometheus_url,
     duration,
     html_option,
     in_writable_folder,
@@ -45,8 +47,6 @@ from bayplan.options import (
     refuse_overwriting,
     whole_option,
 )
-from bayplan.policy.choice import ChosenPolicy, Origin, given_policy
-from bayplan.policy.command import checked_prometheus_url
 from bayplan.terminal import echo, echo_document
 from policies.model.fields import duration_text
 from policies.model.presets import DEFAULT_PRESET
@@ -299,7 +299,7 @@ def _looking_commands(assessment: Assessment, given: Invocation) -> list[str]:
     if given.wrote_values:
         return []
     options = given.cluster_options() + (f" -n {namespace}" if namespace != DEFAULT_NAMESPACE else "")
-    nodes = [shlex.quote(overload.node) for overload in assessment.hot_now or assessment.overloads][:1]
+    nodes = [shlex.quote(overload.node) for overload in assessment.overloaded_now or assessment.overloads][:1]
     return [f"bayplan status{options}", *(f"bayplan explain node {node}{options}" for node in nodes)]
 
 

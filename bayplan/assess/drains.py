@@ -11,6 +11,7 @@ from functools import cache, partial
 from typing import Final
 
 from bayplan.cluster.providers import is_replaced_first
+from bayplan.gathering.reading import is_own_descheduler
 from policies.drains.added_nodes import AddedNodes
 from policies.drains.eligibility import find_drain_halt, why_out_of_scope
 from policies.drains.preview import DrainPreviewer, Effect, Outcome, PodPreview
@@ -18,7 +19,6 @@ from policies.eviction.context import EvictionContext, preview_context
 from policies.model.policy import Policy
 from policies.scope import is_serverless
 from policies.values.cluster import Cluster, Node
-from policies.values.handover import OWN_LABEL
 from policies.values.pods import Pod, live_pods
 
 HARMS: Final = (Outcome.GAP, Outcome.HANGS)
@@ -43,7 +43,7 @@ class DrainedPod:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DrainOutlook:
-    """The number of pods by outcome, and the troubled ones. `why_off` is None if the policy holds evictions."""
+    """The number of pods by outcome, and those at risk. `why_off` is None if the policy holds evictions."""
 
     enabled: bool
     why_off: str | None
@@ -53,18 +53,12 @@ class DrainOutlook:
 
     @property
     def saved(self) -> int:
-        """For how many pods held evictions would prevent a gap or a hang."""
+        """For how many pods held evictions would prevent downtime or a hang."""
         return self.with_drains[Outcome.SURGES]
 
 
-def preview_drains(  # all but two by keyword
-    cluster: Cluster,
-    policy: Policy,
-    *,
-    namespace: str,
-    has_nodes: bool,
-    has_all_pods: bool = True,
-    provider: str | None = None,
+def preview_drains(
+    cluster: Cluster, policy: Policy, *, namespace: str, has_nodes: bool, has_all_pods: bool, provider: str | None
 ) -> DrainOutlook:
     """Preview the drain of every node. A replacement is taken to fit unless the input shows otherwise."""
     saved = cluster
@@ -78,7 +72,7 @@ def preview_drains(  # all but two by keyword
     if_named = cache(lambda: under(_naming_every_namespace(context)))
     held = Counter[Outcome]()
     plain = Counter[Outcome]()
-    troubled = []
+    harmed = []
     for pod in live_pods(cluster.pods.values()):
         if pod.node is None or pod.node not in cluster.nodes:
             continue
@@ -89,7 +83,7 @@ def preview_drains(  # all but two by keyword
         plain[preview.plain.outcome] += 1
         if preview.plain.outcome not in {Outcome.NO_GAP, Outcome.STAYS}:
             left_out = policy.drains.enabled and why_out_of_scope(pod, context) is not None
-            troubled.append(
+            harmed.append(
                 DrainedPod(
                     pod=str(pod),
                     node=pod.node,
@@ -106,14 +100,8 @@ def preview_drains(  # all but two by keyword
         why_off=None if halt is None else halt.message,
         with_drains={outcome.value: held[outcome] for outcome in Outcome},
         without_drains={outcome.value: plain[outcome] for outcome in Outcome},
-        pods=tuple(sorted(troubled, key=lambda drained: (rank(drained.with_drains.outcome), drained.pod))),
+        pods=tuple(sorted(harmed, key=lambda drained: (rank(drained.with_drains.outcome), drained.pod))),
     )
-
-
-def is_own_descheduler(pod: Pod) -> bool:
-    """Return whether a pod is Bayplan's descheduler, in whichever namespace it is installed."""
-    label, name = OWN_LABEL
-    return pod.labels.get(label) == name and pod.labels.get("app.kubernetes.io/component") == "descheduler"
 
 
 def _naming_every_namespace(context: EvictionContext) -> EvictionContext:

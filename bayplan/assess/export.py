@@ -15,11 +15,11 @@ from bayplan.assess.drains import DrainOutlook
 from bayplan.assess.gain import Gain
 from bayplan.assess.health import Health
 from bayplan.assess.mobility import Mobility
-from bayplan.assess.overload import Overload
 from bayplan.assess.own_scheduler import SchedulerFile
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.summary import summarise
 from bayplan.assess.workloads import WorkloadRow
+from bayplan.gathering.overload import Overload
 from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.values.formatting import printable
 from sources.kube.decode.fields import rfc3339
@@ -87,10 +87,10 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str], values:
         "summary": {topic: statement.sentence for topic, statement in summarise(assessment).items()},
         "judgedBy": assessment.judged_by.as_json(),
         "hotNow": None
-        if assessment.hot_now is None
+        if assessment.overloaded_now is None
         else [
             {"node": overload.node, "resource": overload.resource, "share": overload.peak}
-            for overload in assessment.hot_now
+            for overload in assessment.overloaded_now
         ],
         "overloaded": [*map(_members, assessment.overloads)],
         "misplaced": [*map(_members, assessment.misplaced)],

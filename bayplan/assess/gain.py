@@ -10,8 +10,8 @@ from typing import Final
 
 import numpy as np
 
-from bayplan.assess.overload import Workloads
 from bayplan.assess.pods import admitting_nodes
+from bayplan.gathering.overload import Workloads
 from policies.buoyancy.expected_overload import risk_model
 from policies.buoyancy.saturation import Flags
 from policies.feasibility.occupancy import Occupancy
@@ -77,7 +77,7 @@ def estimate_gain(present: PresentCluster, use: NodeUse, source: UseSource, poli
     rows, times, start = _worst_hours(use, pods=len(present.cluster.pods))
     shares = use.shares[CPU][rows]
     cores = np.array([capacity(present.cluster.nodes[node], CPU) for node in use.nodes])
-    columns = _hot_and_some(np.flatnonzero(np.isfinite(shares * cores).any(axis=0)), shares)
+    columns = _busiest_and_some(np.flatnonzero(np.isfinite(shares * cores).any(axis=0)), shares)
     nodes = [use.nodes[at] for at in columns]
     known = set(nodes)
     pods = [pod_use for pod_use in source.of_pods(CPU, times) if pod_use.node in known] if known else []
@@ -112,14 +112,14 @@ def _worst_hours(use: NodeUse, *, pods: int) -> tuple[list[int], Floats, int]:
     return rows, use.times[rows], math.ceil(lead / stride)
 
 
-def _hot_and_some(columns: Indices, shares: Floats) -> list[int]:
-    """Return all columns, or in a large cluster the hottest nodes and an even sample of the others."""
+def _busiest_and_some(columns: Indices, shares: Floats) -> list[int]:
+    """Return all columns, or in a large cluster the busiest nodes and an even sample of the others."""
     if len(columns) <= _MOST_NODES:
         return [*map(int, columns)]
     ranked = columns[np.argsort(-(shares[:, columns] > HOT).sum(axis=0), kind="stable")]
-    hot = ranked[: _MOST_NODES // 4]
+    busiest = ranked[: _MOST_NODES // 4]
     others = ranked[_MOST_NODES // 4 :]
-    return sorted(map(int, (*hot, *others[:: math.ceil(len(others) / (_MOST_NODES - len(hot)))])))
+    return sorted(map(int, (*busiest, *others[:: math.ceil(len(others) / (_MOST_NODES - len(busiest)))])))
 
 
 def _history(

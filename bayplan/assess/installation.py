@@ -4,15 +4,21 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from typing import Final
 
-from bayplan.assess.inputs import AssessInputs
-from bayplan.assess.overload import Overload
+from bayplan.cluster.live_sources import Json, LiveSources
+from bayplan.cluster.load import LoadUnreadableError
+from bayplan.cluster.overloaded_nodes import read_overloaded_nodes
+from bayplan.cluster.policy_choice import ChosenPolicy, NoInstalledPolicy
 from bayplan.cluster.signals import NoExtenderError, read_measurements
+from bayplan.exits import BadPolicy
+from bayplan.gathering.inputs import AssessInputs
+from bayplan.gathering.overload import Overload
 from bayplan.objectives.probes import read_services
-from bayplan.policy.choice import ChosenPolicy
-from bayplan.status.reading import StatusReader
 from policies.model.policy import Policy
 from policies.values.resources import CPU
+from sources.kube.api import ApiError, Unauthorized
 from sources.kube.client import KubeClient
+from sources.kube.decode.fields import MalformedObject
+from sources.kube.related import RelatedObjects
 from sources.signals.past_use import RESOURCES, PresentUse
 
 _PARALLEL_REQUESTS: Final = 8
@@ -25,20 +31,30 @@ def with_installation(inputs: AssessInputs, api: KubeClient, chosen: ChosenPolic
     if policy.signals.source == "none" or not policy.signals.resources:
         return inputs
     inputs = _with_reported_services(inputs, api, chosen, namespace)
-    with ThreadPoolExecutor(_PARALLEL_REQUESTS) as pool:
-        load = StatusReader(api, pool, namespace=namespace).read_load()
+    load = _read_load(api, namespace)
     if load is None or not load["measured"]:
         return replace(
             inputs, unknown=[*inputs.unknown, "which nodes Bayplan finds overloaded now; see `bayplan status`"]
         )
     scores = ((row["node"], row["resource"], row["scores"][row["resource"]]) for row in load["hot"])
-    hot = [
+    overloaded = [
         Overload(node=node, resource=resource, seconds=None, peak=score * load["fullAt"].get(resource, 1))
         for node, resource, score in scores
         if node in cluster.nodes
     ]
-    inputs = replace(inputs, hot_now=hot)
+    inputs = replace(inputs, overloaded_now=overloaded)
     return _with_measurements(inputs, api, policy, namespace) if inputs.basis == "requests" else inputs
+
+
+def _read_load(api: KubeClient, namespace: str) -> Json | None:
+    with ThreadPoolExecutor(_PARALLEL_REQUESTS) as pool:
+        sources = LiveSources(api, pool, namespace=namespace, policy=None)
+        try:
+            return read_overloaded_nodes(sources, RelatedObjects(api, pool))
+        except Unauthorized:
+            raise
+        except ApiError, MalformedObject, LoadUnreadableError, NoInstalledPolicy, BadPolicy:
+            return None
 
 
 def _with_reported_services(

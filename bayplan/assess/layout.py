@@ -23,9 +23,8 @@ from bayplan.assess.fitting.distribution import (
 from bayplan.assess.fitting.hosts import CONTROL_PLANE_LABEL
 from bayplan.assess.fitting.platforms import NEEDS_A_KUBELET, Part, Platform, find_platform
 from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
-from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.own_scheduler import SchedulerFile, describe_cost, scheduler_files, scheduler_warnings
-from bayplan.cluster.providers import find_provider, runs_own_scheduler
+from bayplan.cluster.providers import ENROLS_FROM, SUPPORTED, find_provider, runs_own_scheduler
 from bayplan.cluster.schedulers import (
     ALWAYS_SEARCHED,
     GKE_SCHEDULER,
@@ -33,8 +32,7 @@ from bayplan.cluster.schedulers import (
     describe_admission,
     find_schedulers,
 )
-from bayplan.doctor.versions import SUPPORTED
-from bayplan.options import DEFAULT_NAMESPACE
+from bayplan.gathering.inputs import AssessInputs
 from policies.model.kubelet import MAX_NODES
 from policies.model.loading import load_preset
 from policies.model.presets import DEFAULT_PRESET
@@ -45,7 +43,6 @@ from policies.values.pods import DEFAULT_SCHEDULER, Pod, live_pods
 
 STEERED_BY_DEFAULT: Final = (DEFAULT_SCHEDULER, GKE_SCHEDULER)
 _FARGATE_SCHEDULER: Final = "fargate-scheduler"
-_ENROLS_SINCE: Final = 36
 _NEEDS_TRUST: Final = "load needs a Prometheus, metrics-server or signed kubelet certificates"
 _MOST_ON_AUTOSCALERS: Final = 2  # remarks on the screen; JSON has all
 
@@ -109,12 +106,7 @@ class LayoutChoice:
 
 
 def choose_layout(
-    inputs: AssessInputs,
-    *,
-    pods_wait: bool,
-    asked: Layout | None = None,
-    namespace: str = DEFAULT_NAMESPACE,
-    all_nodes: bool = False,
+    inputs: AssessInputs, *, pods_wait: bool, asked: Layout | None, namespace: str, all_nodes: bool
 ) -> LayoutChoice:
     """Choose a layout, unless the user has `asked` for one. `pods_wait` says that plans would have work.
 
@@ -296,4 +288,4 @@ def _lacks_signals(inputs: AssessInputs, signals: SignalsChoice) -> bool:
 
 def _can_enrol(version: str) -> bool | None:
     """Return whether a version serves MutatingAdmissionPolicy, or None if it is not known."""
-    return None if (minor := minor_of(version)) is None else minor >= _ENROLS_SINCE
+    return None if (minor := minor_of(version)) is None else minor >= ENROLS_FROM

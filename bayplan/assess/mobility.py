@@ -10,10 +10,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
-from bayplan.assess import hold_reasons
 from bayplan.assess.releases import Release, find_releases
-from bayplan.assess.ways_out import OVERRIDABLE, WayOut, find_dead_end, find_way_out, or_by_namespace
-from bayplan.options import DEFAULT_NAMESPACE
+from bayplan.mobility import hold_reasons
+from bayplan.mobility.ways_out import OVERRIDABLE, WayOut, find_dead_end, find_way_out, or_by_namespace
 from policies.consolidation.immovable import goes_with_node
 from policies.eviction.checks.cluster import READABLE
 from policies.eviction.checks.node_traffic import NODE_TRAFFIC
@@ -169,16 +168,3 @@ class PodVerdicts:
         releases = find_releases([pod for pod in with_volumes if not self._refusal_by_layout(pod)], self.context)
         movable = len(self.movable)
         return Mobility(pods=movable + len(self.held), movable=movable, holds=tuple(groups), releases=tuple(releases))
-
-
-def find_mobility(
-    cluster: Cluster,
-    policy: Policy,
-    *,
-    namespace: str = DEFAULT_NAMESPACE,
-    enrolled: bool = True,
-    served: Container[str] | None = None,
-) -> tuple[Mobility, frozenset[str]]:
-    """Count the pods that a policy lets move, and return their UIDs. The arguments are those of `PodVerdicts`."""
-    verdicts = PodVerdicts(cluster, policy, namespace=namespace, enrolled=enrolled, served=served)
-    return verdicts.count(), verdicts.movable

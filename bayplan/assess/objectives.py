@@ -5,7 +5,7 @@ from contextlib import closing
 from dataclasses import dataclass, replace
 from typing import Any
 
-from bayplan.assess.inputs import AssessInputs
+from bayplan.gathering.inputs import AssessInputs
 from bayplan.objectives.autoscalers import hpa_finder
 from bayplan.objectives.probes import ObjectiveProbes, probe_objectives
 from policies.explain.higher_request import HigherRequest, advise_requests

@@ -6,8 +6,8 @@ from dataclasses import replace
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.images import how_to_push
 from bayplan.assess.wording import NEXT_STEPS, Detail, Section, sections
+from bayplan.cluster.policy_choice import Origin
 from bayplan.cluster.schedulers import describe_admission
-from bayplan.policy.choice import Origin
 from policies.model.presets import DEFAULT_PRESET
 from policies.values.formatting import format_count, format_share
 
@@ -16,12 +16,12 @@ def outline(assessment: Assessment) -> list[Section]:
     """Return the sections: overload first, then the nodes overloaded now, the rest, the policy and the layout."""
     chosen = assessment.judged_by
     found = [*sections(assessment)]
-    if (hot := assessment.hot_now) is not None:
-        count = format_count(len(hot), "node") if hot else "No node"
-        title = f"{count} {'are' if len(hot) > 1 else 'is'} overloaded now, as in `bayplan status`"
+    if (now := assessment.overloaded_now) is not None:
+        count = format_count(len(now), "node") if now else "No node"
+        title = f"{count} {'are' if len(now) > 1 else 'is'} overloaded now, as in `bayplan status`"
         if assessment.basis == "prometheus":
             details = [
-                Detail(overload.node, f": {overload.resource} {format_share(overload.peak)}") for overload in hot
+                Detail(overload.node, f": {overload.resource} {format_share(overload.peak)}") for overload in now
             ]
             found.insert(1, Section(title, details))
         else:  # these are the overloads
@@ -52,7 +52,7 @@ def _layout(assessment: Assessment) -> Iterator[Section]:
     )
 
 
-def steps_title(assessment: Assessment, commands: Sequence[str] = ()) -> str:
+def steps_title(assessment: Assessment, commands: Sequence[str]) -> str:
     """Return the words above the next commands."""
     if assessment.judged_by.installed or assessment.judged_by.installations:
         switches = any("helm upgrade " in command for command in commands)

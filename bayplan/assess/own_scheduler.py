@@ -27,7 +27,6 @@ extenders:
 """
 _ALL_NODES: Final = "percentageOfNodesToScore: 100\n"
 _EVERY_HOST: Final = "each control-plane host"
-WHERE_TO_SAVE: Final = f"After installing, save this on {_EVERY_HOST} as {SCHEDULER_FILE}:"
 HOW_TO_LOAD: Final = (
     f"Mount that folder in kube-scheduler's static pod, and give it --config={SCHEDULER_FILE}.",
     "To leave kube-scheduler alone, use --layout webhook.",
@@ -91,7 +90,7 @@ class SchedulerFile:
         return f"After installing, save this on {hosts} as {self.path}:"
 
 
-def scheduler_files(control_plane: ControlPlane, *, all_nodes: bool = False) -> list[SchedulerFile]:
+def scheduler_files(control_plane: ControlPlane, *, all_nodes: bool) -> list[SchedulerFile]:
     """Return one file for all hosts, or if their flags differ, one for each group of equal hosts.
 
     With `all_nodes`, kube-scheduler weighs every node for each pod in place of its default sample.

@@ -55,7 +55,7 @@ class PodTrouble:
     reason: str
 
 
-def find_misplaced(cluster: Cluster, *, has_all_pods: bool = True) -> Iterator[PodTrouble]:
+def find_misplaced(cluster: Cluster, *, has_all_pods: bool) -> Iterator[PodTrouble]:
     """Yield the pods that break a hard constraint. Of pods that break one together, as few as must move are named."""
     seen = set()
     for violation in list_violations(cluster, DEFAULT_CHECKS if has_all_pods else _PROVEN_BY_SOME_PODS):

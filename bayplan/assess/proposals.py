@@ -1,7 +1,7 @@
 """The settings that would let more pods of a cluster move, each with the pods that it frees."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Final
 
 from bayplan.assess.mobility import PodVerdicts
@@ -61,7 +61,7 @@ class _Trial:
 
     def __init__(self, verdicts: PodVerdicts) -> None:
         self._context = context = verdicts.context
-        released = replace(context, policy=with_released(context.policy, ["all"]))
+        released = with_released(context, ["all"])
         checks = {LOCAL_STORAGE, *checks_with(Trait.LIFTED_BY_SURGE)}
         pods = [
             pod
@@ -72,16 +72,12 @@ class _Trial:
 
     def freed_by(self, settings: Sequence[str]) -> set[int]:
         """Return the positions of the candidates that these settings would let move."""
-        context = _with_discarded(self._context, settings)
+        context = with_released(self._context, settings)
         return {at for at, candidate in enumerate(self.candidates) if not kept_volumes(candidate, context)}
 
 
-def _with_discarded(context: EvictionContext, settings: Sequence[str]) -> EvictionContext:
-    return replace(context, policy=with_released(context.policy, settings))
-
-
 def _describe(setting: str, freed: Sequence[Candidate], context: EvictionContext, *, alone: int) -> Proposal:
-    changed = _with_discarded(context, [setting])
+    changed = with_released(context, [setting])
     lost = {
         name
         for candidate in freed

@@ -8,7 +8,6 @@ from typing import Final
 from policies.eviction.checks.storage import kept_volumes
 from policies.eviction.context import EvictionContext
 from policies.explain.evaluation import lasting_refusals
-from policies.model.policy import Policy
 from policies.rules.registry import typical_candidate
 from policies.values.pods import Pod
 
@@ -33,7 +32,7 @@ def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Rel
     candidates = [typical_candidate(pod, context) for pod in held]
     most = 0
     for settings in CHOICES:
-        changed = replace(context, policy=with_released(context.policy, settings))
+        changed = with_released(context, settings)
         # Asking all safety checks is slow, and needless for a pod that still has volumes to lose.
         without_volumes = [candidate.pod for candidate in candidates if not kept_volumes(candidate, changed)]
         freed = [pod for pod in without_volumes if next(lasting_refusals(pod, changed), None) is None]
@@ -44,8 +43,10 @@ def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Rel
         most = max(most, len(freed))
 
 
-def with_released(policy: Policy, settings: Sequence[str]) -> Policy:
-    """Return a policy with these switches of `eviction.discardEmptyDirs` on."""
+def with_released(context: EvictionContext, settings: Sequence[str]) -> EvictionContext:
+    """Return a context whose policy has these switches of `eviction.discardEmptyDirs` on."""
+    policy = context.policy
     before = policy.eviction.discard_empty_dirs
     discarded = before.model_copy(update=dict.fromkeys(settings, True))
-    return policy.model_copy(update={"eviction": policy.eviction.model_copy(update={"discard_empty_dirs": discarded})})
+    eviction = policy.eviction.model_copy(update={"discard_empty_dirs": discarded})
+    return replace(context, policy=policy.model_copy(update={"eviction": eviction}))

@@ -7,9 +7,9 @@ from typing import Final
 
 import numpy as np
 
-from bayplan.assess.overload import Cause, Overload, Workloads
 from bayplan.assess.pods import admitting_nodes
 from bayplan.assess.usage import Usage
+from bayplan.gathering.overload import Cause, Overload, Workloads
 from policies.feasibility.occupancy import Occupancy
 from policies.values.formatting import format_number, format_quantity, name_some
 from policies.values.pods import Pod

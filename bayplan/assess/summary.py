@@ -10,8 +10,8 @@ import numpy as np
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.drains import HARMS
 from bayplan.assess.layout import Layout
-from bayplan.assess.overload import nodes_ever_overloaded
 from bayplan.assess.workloads import Method, WorkloadRow
+from bayplan.gathering.overload import nodes_ever_overloaded
 from policies.consolidation.pins import UNMEASURED
 from policies.drains.preview import Outcome
 from policies.eviction.checks.cluster import READABLE
@@ -38,13 +38,9 @@ def summarise(assessment: Assessment) -> dict[str, Statement]:
     return {"overload": _overload(assessment), "cost": _cost(assessment), "upgrades": _upgrades(assessment)}
 
 
-def _why_unknown(assessment: Assessment, otherwise: str) -> str:
-    return assessment.lacks or otherwise
-
-
 def _overload(assessment: Assessment) -> Statement:
     if assessment.basis == "requests" or not assessment.knows_nodes:
-        why = "use was not measured" if assessment.basis == "requests" else _why_unknown(assessment, "no use was read")
+        why = "use was not measured" if assessment.basis == "requests" else assessment.lacks or "no use was read"
         return Statement(NOT_KNOWN, f"Overload is not known, because {why}.")
     count = len({overload.node for overload in assessment.overloads})
     recorded = assessment.basis == "prometheus"
@@ -59,9 +55,7 @@ def _overload(assessment: Assessment) -> Statement:
     doubt = why_gain_is_open(assessment)
     if gain is None or doubt:
         for_cpu = any(overload.resource == CPU for overload in assessment.overloads)
-        why = (
-            _why_unknown(assessment, doubt or "the pods' use is not known") if for_cpu else "the model covers only CPU"
-        )
+        why = (assessment.lacks or doubt or "the pods' use is not known") if for_cpu else "the model covers only CPU"
         return Statement(gist, f"{found}; the gain is not estimated, because {why}.")
     if not gain.is_worthwhile:
         why = "the whole cluster is full" if gain.cluster_full else "no allowed move helps enough"
@@ -96,7 +90,7 @@ def _count_briefly_overloaded(assessment: Assessment) -> int:
     """Bayplan ends an overload within minutes, so where it runs, a short one does not mean that it is of no use."""
     if assessment.basis != "prometheus":
         return 0
-    overloaded_now = {overload.node for overload in assessment.hot_now or ()}
+    overloaded_now = {overload.node for overload in assessment.overloaded_now or ()}
     return len(nodes_ever_overloaded(assessment.use) | overloaded_now)
 
 
@@ -124,7 +118,7 @@ def _layout_needed(assessment: Assessment) -> str:
 
 def _cost(assessment: Assessment) -> Statement:
     if (fewer := assessment.consolidation) is None:
-        why = _why_unknown(assessment, assessment.saving_doubt or "the search failed")
+        why = assessment.lacks or assessment.saving_doubt or "the search failed"
         return Statement(NOT_KNOWN, f"Savings are not known, because {why}.")
     down = len(assessment.health.not_ready_nodes)
     outage = f"{format_count(down, 'node')} {'is' if down == 1 else 'are'} down"
@@ -191,7 +185,7 @@ def _upgrades(assessment: Assessment) -> Statement:
     if not harmed:
         if today[Outcome.UNKNOWN] or assessment.partial or not assessment.workloads:
             count = format_count(today[Outcome.UNKNOWN], "workload")
-            why = f"{count} cannot be judged" if today[Outcome.UNKNOWN] else _why_unknown(assessment, "no pod runs")
+            why = f"{count} cannot be judged" if today[Outcome.UNKNOWN] else assessment.lacks or "no pod runs"
             return Statement(NOT_KNOWN, f"Outages at the next node upgrade are not known, because {why}.")
         return Statement(NO_GAIN, f"{upgrade} would interrupt no workload, even without Bayplan.")
     harms = " and ".join(

@@ -8,7 +8,7 @@ from typing import Final
 
 import numpy as np
 
-from bayplan.assess.overload import Workloads
+from bayplan.gathering.overload import Workloads
 from policies.values.cluster import WorkloadRef
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod

@@ -13,12 +13,12 @@ from bayplan.assess.gain import Gain
 from bayplan.assess.health import NOT_READY, Health
 from bayplan.assess.mobility import ProtectedPods
 from bayplan.assess.objectives import ServiceRow
-from bayplan.assess.overload import Cause, Overload
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.releases import Release
 from bayplan.assess.summary import why_gain_is_open
 from bayplan.assess.workloads import WorkloadRow
-from bayplan.plan.consolidation import describe_gain, headline, pins_by_check
+from bayplan.fewer_nodes.wording import describe_gain, headline, pins_by_check
+from bayplan.gathering.overload import Cause, Overload
 from policies.drains.preview import Outcome
 from policies.eviction.checks.cluster import READABLE
 from policies.totals.wording import in_hours
@@ -211,8 +211,8 @@ def _pods(assessment: Assessment) -> Iterator[Section]:
         if pods:
             verb = singular if len(pods) == 1 else plural
             yield Section(f"{format_count(len(pods), 'pod')} {verb}", _troubles(pods))
-    troubled = assessment.health != Health() or any(pods for pods, *_ in found)
-    if assessment.pods and not troubled and not assessment.partial:
+    has_trouble = assessment.health != Health() or any(pods for pods, *_ in found)
+    if assessment.pods and not has_trouble and not assessment.partial:
         yield Section("No pod is stuck" if assessment.lacks else "No pod is misplaced, stuck or waiting for room")
 
 
@@ -312,10 +312,10 @@ def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
 
 
 def _harm(pods: Mapping[str, int]) -> str:
-    gaps, hangs, unknown = (pods[outcome] for outcome in (Outcome.GAP, Outcome.HANGS, Outcome.UNKNOWN))
-    if unknown and not gaps and not hangs:
+    downtimes, hangs, unknown = (pods[outcome] for outcome in (Outcome.GAP, Outcome.HANGS, Outcome.UNKNOWN))
+    if unknown and not downtimes and not hangs:
         return f"not known for {format_count(unknown, 'pod')}"
-    text = f"{format_count(gaps, 'pod') if gaps else 'no pod'} with downtime, {hangs or 'none'} hanging"
+    text = f"{format_count(downtimes, 'pod') if downtimes else 'no pod'} with downtime, {hangs or 'none'} hanging"
     return text + (f", {unknown} not known" if unknown else "")
 
 

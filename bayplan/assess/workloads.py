@@ -8,14 +8,14 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from bayplan.assess.drains import DrainedPod, DrainOutlook
-from bayplan.assess.hold_reasons import describe_hold, sign_of
 from bayplan.assess.mobility import PodVerdicts
 from bayplan.assess.objectives import ServiceRow
-from bayplan.assess.overload import Workloads
-from bayplan.assess.remedies import loses_data, seems_to_keep_data
 from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import Usage
-from bayplan.assess.ways_out import OVERRIDABLE, find_dead_end
+from bayplan.gathering.overload import Workloads
+from bayplan.mobility.hold_reasons import describe_hold, sign_of
+from bayplan.mobility.local_data import loses_data, seems_to_keep_data
+from bayplan.mobility.ways_out import OVERRIDABLE, find_dead_end
 from policies.consolidation.immovable import goes_with_node
 from policies.drains.preview import Outcome
 from policies.eviction.checks.cluster import READABLE
@@ -99,12 +99,7 @@ class WorkloadTable:
     """Builds the rows. Only with an `occupancy` does it check that another node would accept a pod."""
 
     def __init__(
-        self,
-        verdicts: PodVerdicts,
-        drains: DrainOutlook,
-        *,
-        occupancy: Occupancy | None,
-        requests: RequestAdvice | None = None,
+        self, verdicts: PodVerdicts, drains: DrainOutlook, *, occupancy: Occupancy | None, requests: RequestAdvice
     ) -> None:
         self._verdicts = verdicts
         self._context = verdicts.context
@@ -135,7 +130,7 @@ class WorkloadTable:
         review = next(_signs_of_state(pods[0], ref, self._context), "")
         loses = bool(review or worst) and loses_data(pods[0], self._context)
         usage = {name: Usage.of(pods, name, values) for name, values in samples.items()}
-        requests = ". ".join(self._requests.of(pods, usage)) if self._requests else ""
+        requests = ". ".join(self._requests.of(pods, usage))
         helped = not loses and all(pod.needs_node or pod.with_drains.outcome is Outcome.SURGES for pod in drained)
         change = movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst) if helped else "")
         if needs_naming := bool(drained) and not loses and all(pod.needs_naming for pod in drained):

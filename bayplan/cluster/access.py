@@ -1,14 +1,12 @@
-"""Access to a live cluster for interactive commands, and `bayplan snapshot save`."""
+"""Access to a live cluster for interactive commands."""
 
-import secrets
 from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-import click
-
+from bayplan.cluster.policy_choice import ChosenPolicy, given_policy, installed_or
 from bayplan.cluster.signals import (
     NO_CREDENTIALS,
     NoExtenderError,
@@ -16,21 +14,14 @@ from bayplan.cluster.signals import (
     open_prometheus,
     read_measurements,
 )
-from bayplan.examples import examples
 from bayplan.exits import EXPIRED_HINT, ClusterUnreachable, require_listed
 from bayplan.options import (
     default_kubeconfig_path,
     in_pod,
     kube_context,
-    kubeconfig_option,
-    namespace_option,
-    policy_option,
 )
-from bayplan.policy.choice import ChosenPolicy, given_policy, installed_or
 from bayplan.terminal import echo, progress
 from descheduler.cycle.live_snapshot import take_live_snapshot
-from policies.feasibility.node_filters import ignored_resources
-from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from sources.kube.api import ApiError, NotFound, StatusError, Unauthorized
 from sources.kube.client import KubeClient, connect
@@ -41,8 +32,7 @@ from sources.signals.prometheus.large_clusters import SparingSource
 from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.reader import InventoryProvider, OpenReader
 from sources.signals.unmeasured import EmptyReader
-from sources.snapshots.masking import mask
-from sources.snapshots.snapshot import Snapshot, write_snapshot
+from sources.snapshots.snapshot import Snapshot
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -51,11 +41,6 @@ class ClusterAccess:
 
     kubeconfig: Path | None
     namespace: str
-
-
-def policy_or_default(path: Path | None) -> LoadedPolicy:
-    """Load the policy at `path`, or the default preset if it is None."""
-    return given_policy(path).loaded
 
 
 def live_policy(whence: ClusterAccess, path: Path | None) -> ChosenPolicy:
@@ -165,46 +150,3 @@ def _as_the_services_measure(snapshot: Snapshot, api: KubeClient, policy: Policy
         name: {**used, **measured.expected_use(snapshot.cluster, policy, name)} for name, used in snapshot.use.items()
     }
     return replace(snapshot, standings=measured.standings, use=use)
-
-
-def check_destination(file: Path) -> None:
-    """Reject a file that cannot be saved, before the cluster is read, which can take minutes."""
-    if str(file) == "-":
-        raise click.UsageError("expected a file name, got `-`: this command cannot write to standard output")
-    if not file.resolve().parent.is_dir():
-        raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
-
-
-@click.group()
-def snapshot() -> None:
-    """Save snapshots of a cluster."""
-
-
-@snapshot.command(epilog=examples("bayplan snapshot save cluster.json --mask"))
-@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
-@policy_option
-@kubeconfig_option
-@namespace_option
-def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | None, namespace: str) -> None:
-    """Save the cluster's state to FILE, for `bayplan plan solve`, `explain` or `replay`.
-
-    The file has the nodes, pods, workloads, PodDisruptionBudgets, storage objects, EvictionRecords and present
-    measurements. It has no Secrets, environment variables or images, and only you can read it.
-
-    `--mask` cannot be reversed, and makes up other names each time. The namespaces and labels in your policy then no
-    longer match.
-    """
-    check_destination(file)
-    whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
-    chosen = live_policy(whence, policy)
-    query = policy is not None or chosen.installed  # nobody has vouched for the default preset's address
-    taken = live_snapshot(whence, chosen.policy, installed=chosen.installed, query=query)
-    if masked:
-        taken = mask(taken, salt=secrets.token_hex(), ignored=ignored_resources(taken.cluster, chosen.policy.scheduler))
-    try:
-        write_snapshot(taken, file)
-    except OSError as problem:
-        raise click.UsageError(f"{file} cannot be written: {problem.strerror or problem}") from problem
-    cluster = taken.cluster
-    echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods saved to {file}")

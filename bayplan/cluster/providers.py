@@ -1,4 +1,4 @@
-"""Recognises who runs a cluster's control plane."""
+"""Recognises who runs a cluster's control plane, and says which versions of Kubernetes Bayplan supports."""
 
 from typing import Final
 
@@ -14,6 +14,8 @@ _NODE_LABELS: Final = {
 }
 _ADD_NODES_FIRST: Final = frozenset({"GKE", "AKS", "DigitalOcean"})
 _POOLS_THAT_ADD_FIRST: Final = frozenset({"eks.amazonaws.com/nodegroup", "karpenter.sh/nodepool"})  # also Auto Mode
+SUPPORTED: Final = range(32, 38)  # minor versions
+ENROLS_FROM: Final = 36
 
 
 def find_provider(cluster: Cluster, server_version: str) -> str | None:

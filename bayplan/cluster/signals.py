@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import numpy as np
 
-from bayplan.explain.load import reported_users
+from bayplan.cluster.load import reported_users
 from bayplan.options import in_pod
 from descheduler.reporting import reporter
 from policies.buoyancy.assumed_load import full_capacity
@@ -49,9 +49,7 @@ def connect_prometheus(api: KubeApi, settings: Prometheus, *, namespace: str, in
     return proxied or PrometheusSource(settings.model_copy(update=NO_CREDENTIALS) if installed else settings)
 
 
-def ask_extender(
-    api: KubeClient, namespace: str, path: str = "/nodes", query: Mapping[str, str] | None = None
-) -> dict[str, Any]:
+def ask_extender(api: KubeClient, namespace: str, path: str, query: Mapping[str, str] | None) -> dict[str, Any]:
     """Return a Ready replica's description of every node, with the replica's name under `extender`.
 
     Raises:
@@ -173,7 +171,7 @@ def _standing(row: Mapping[str, Any]) -> NodeStanding:
 
 
 def _reported_use(api: KubeApi, namespace: str, cluster: Cluster, policy: Policy) -> Iterator[tuple[str, str, float]]:
-    """Yield resource, pod and use for the top users of hot nodes in the descheduler's last cycle, unless it is old."""
+    """Yield resource, pod and use for the top users in the descheduler's last cycle, unless that is old."""
     try:
         report = api.request("GET", reports_path(namespace, reporter.NAME)).body.get("status") or {}
     except ApiError:

@@ -5,58 +5,31 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
+from bayplan.autoscalers import karpenter_versions
 from bayplan.cluster.access import cluster_connection
-from bayplan.cluster.schedulers import FoundScheduler, find_schedulers
-from bayplan.doctor import (
-    admission_policies,
-    consolidation,
-    crds,
-    daemon_sets,
-    devices,
-    drain_probe,
-    drains,
-    enrolment,
-    installation,
-    karpenter,
-    keepers,
-    kubelets,
-    objectives,
-    other_admission,
-    other_schedulers,
-    overlays,
-    pods,
-    reach,
-    rights,
-    rules,
-    sampling,
-    scheduler,
-    scheduler_rules,
-    services,
-    signals,
-    sizes,
-    state,
-    steered_pods,
-    steering,
-    surge,
-    tasks,
-    versions,
-    webhook_callers,
-)
-from bayplan.doctor.autoscalers import cluster_autoscaler, node_pools
-from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
-from bayplan.doctor.idle import find_idle, next_steps
+from bayplan.cluster.schedulers import find_schedulers
+from bayplan.doctor.consolidation import autoscalers, closed_nodes, daemon_sets
 from bayplan.doctor.impact import describe_impact
-from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
+from bayplan.doctor.moves import devices, rules, surge
 from bayplan.doctor.outages import find_outages
-from bayplan.doctor.query_load import QueryLoad
+from bayplan.doctor.permissions import admission_policies, keepers, kubelets, reach, rights
+from bayplan.doctor.result import DoctorResult
+from bayplan.doctor.scheduling import enrolment, other_schedulers, pods, sampling, scheduler, scheduler_rules
+from bayplan.doctor.services import state, tasks, workloads
+from bayplan.doctor.setup import crds, installed, sizes, versions
+from bayplan.doctor.signals import objectives, probes
+from bayplan.doctor.signals.query_load import QueryLoad
+from bayplan.doctor.webhooks import callers, drain_probe, drains, other_admission, steered_pods, steering
 from bayplan.examples import examples
-from bayplan.options import kubeconfig_option, namespace_option, wide_output_option
-from bayplan.policy.command import checked_prometheus_url
-from bayplan.policy.powers import describe_lists, lists_of
+from bayplan.findings import CannotCheckError, Finding, unchecked
+from bayplan.installation.idle import find_idle, next_steps
+from bayplan.installation.reader import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
+from bayplan.options import checked_prometheus_url, kubeconfig_option, namespace_option, wide_output_option
+from bayplan.powers import describe_lists, lists_of
 from bayplan.terminal import echo, echo_document
 from policies.values.cluster import PODS
 from sources.kube.api import ApiError, Forbidden
@@ -70,13 +43,13 @@ _OF_THE_WEBHOOK: Final = (
     steering.check_replicas,
     steering.check_admission_policies,
     steering.check_calls,
-    partial(webhook_callers.check_callers, service=STEERING),
+    partial(callers.check_callers, service=STEERING),
     other_admission.check_order,
     other_admission.check_refusals,
     steered_pods.check_scope,
     steered_pods.check_second_scheduler,
     steered_pods.check_landings,
-    karpenter.check_for_steering,
+    karpenter_versions.check_for_steering,
 )
 _NOT_WITH_THE_WEBHOOK: Final = (pods.check_scheduler_names, pods.check_reservations, pods.check_bypassed)
 
@@ -84,13 +57,13 @@ _NOT_WITH_THE_WEBHOOK: Final = (pods.check_scheduler_names, pods.check_reservati
 # almost any fault makes the CronJob fail. A step that lacks an input does not stop the others.
 CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "installation": (
-        installation.check_installed,
-        overlays.check_overlay,
+        installed.check_installed,
+        installed.check_overlay,
         versions.check_cluster_version,
         versions.check_scheduler_version,
     ),
     "crds": (crds.check_crds,),
-    "policy": (installation.check_policy,),
+    "policy": (installed.check_policy,),
     "rights": (
         *(
             partial(rights.check_rights, service=name)
@@ -101,7 +74,11 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     ),
     "size": (sizes.check_sizes,),
     "steering": (steering.check_policy, *_OF_THE_WEBHOOK, steered_pods.check_gates),
-    "extender": (partial(tasks.check_tasks, service=EXTENDER), services.check_extender, services.check_extender_policy),
+    "extender": (
+        partial(tasks.check_tasks, service=EXTENDER),
+        workloads.check_extender,
+        workloads.check_extender_policy,
+    ),
     "scheduler": (
         scheduler.check_entries,
         scheduler.check_calls,
@@ -111,8 +88,8 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         other_schedulers.check_race,
     ),
     "latency": (scheduler.check_timeout,),
-    "clocks": (signals.check_prometheus_clock, signals.check_node_clocks),
-    "signals": (signals.check_signals,),
+    "clocks": (probes.check_prometheus_clock, probes.check_node_clocks),
+    "signals": (probes.check_signals,),
     "objectives": (objectives.check_objectives,),
     "scope": (
         enrolment.check_enrolment,
@@ -131,22 +108,22 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         surge.check_admission,
         surge.check_detached,
         keepers.check_keepers,
-        consolidation.check_component,
-        consolidation.check_nodes,
-        cluster_autoscaler.check_cluster_autoscaler,
-        node_pools.check_karpenter,
-        consolidation.check_packing,
-        consolidation.check_local_data,
+        closed_nodes.check_component,
+        closed_nodes.check_nodes,
+        autoscalers.check_cluster_autoscaler,
+        autoscalers.check_karpenter,
+        closed_nodes.check_packing,
+        closed_nodes.check_local_data,
         daemon_sets.check_tolerations,
-        consolidation.check_other_descheduler,
+        closed_nodes.check_other_descheduler,
         pods.check_evictable,
         rules.check_rule_scopes,
         devices.check_devices,
     ),
     "descheduler": (
         partial(tasks.check_tasks, service=DESCHEDULER),
-        services.check_descheduler,
-        services.check_last_run,
+        workloads.check_descheduler,
+        workloads.check_last_run,
         state.check_state,
     ),
     "drains": (
@@ -154,8 +131,8 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         drains.check_component,
         drains.check_admission_policies,
         drain_probe.check_calls,
-        partial(webhook_callers.check_callers, service=WEBHOOK),
-        karpenter.check_for_drains,
+        partial(callers.check_callers, service=WEBHOOK),
+        karpenter_versions.check_for_drains,
         drains.check_holds,
     ),
 }
@@ -177,7 +154,8 @@ def diagnose(installation: InstallationReader, *, skip: Collection[str] = ()) ->
         return tuple(dict.fromkeys(findings))
 
     checks = {name: None if name in skip else run_check(steps) for name, steps in CHECKS.items()}
-    return DoctorResult(checks, own_pods=_own_pods(installation), applying=installation.applying)
+    own_pods = _if_readable(lambda: {pod["metadata"]["name"] for pod in installation.pods})
+    return DoctorResult(checks, own_pods=own_pods or (), applying=installation.applying)
 
 
 def _with_outages(installation: InstallationReader, result: DoctorResult) -> DoctorResult:
@@ -186,31 +164,9 @@ def _with_outages(installation: InstallationReader, result: DoctorResult) -> Doc
     return replace(result, impact=describe_impact(installation, result))
 
 
-def _pause(installation: InstallationReader) -> list[str]:
-    """Return the note about a pause, which is shown by default since it stops every move."""
+def _if_readable[Value](read: Callable[[], Value]) -> Value | None:
     try:
-        return [finding.seen for finding in state.check_pause(installation)]
-    except ApiError:  # the checks report it
-        return []
-
-
-def _own_pods(installation: InstallationReader) -> set[str]:
-    try:
-        return {pod["metadata"]["name"] for pod in installation.pods}
-    except ApiError:  # the checks report it
-        return set()
-
-
-def _schedulers(installation: InstallationReader) -> list[FoundScheduler] | None:
-    try:
-        return find_schedulers(installation.cluster(PODS))
-    except CannotCheckError, ApiError:  # the checks report these
-        return None
-
-
-def _lists(installation: InstallationReader) -> dict[str, Any] | None:
-    try:
-        return lists_of(installation.policy)
+        return read()
     except CannotCheckError, ApiError:  # the checks report these
         return None
 
@@ -286,13 +242,15 @@ def doctor(
         )
         # Asked first, so that an unreachable cluster is one error, not one for each check.
         installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
-        diagnosis = replace(diagnose(installation, skip=skip), schedulers=_schedulers(installation))
+        diagnosis = diagnose(installation, skip=skip)
+        schedulers = _if_readable(lambda: find_schedulers(installation.cluster(PODS)))
         load = None if "signals" in skip else QueryLoad.of(installation)
         idle = find_idle(installation)
-        lists = _lists(installation)
-        steps = [] if idle else [*next_steps(installation)]
-        diagnosis = _with_outages(installation, diagnosis)
-        pause = _pause(installation)
+        lists = _if_readable(lambda: lists_of(installation.policy))
+        steps = [] if idle else [step.text for step in next_steps(installation)]
+        diagnosis = _with_outages(installation, replace(diagnosis, schedulers=schedulers))
+        # A pause is only a note, but is shown by default since it stops every move.
+        pause = _if_readable(lambda: [finding.seen for finding in state.check_pause(installation)]) or []
     if output == "json":
         more = {"prometheus": load.as_json() if load else None, "idle": idle, "lists": lists, "next": steps}
         echo_document(json.dumps(diagnosis.as_json() | more, indent=2))

@@ -4,9 +4,12 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final
 
-from bayplan.doctor.drains import NO_REPLICA, why_not_held
-from bayplan.doctor.findings import CannotCheckError, DoctorResult, Severity
-from bayplan.doctor.installation import (
+from bayplan.doctor.result import DoctorResult
+from bayplan.doctor.services.state import check_pause
+from bayplan.doctor.services.workloads import REPORTS
+from bayplan.doctor.webhooks.drains import NO_REPLICA, why_not_held
+from bayplan.findings import CannotCheckError, Severity
+from bayplan.installation.reader import (
     DESCHEDULER,
     EXTENDER,
     POLICY,
@@ -16,8 +19,6 @@ from bayplan.doctor.installation import (
     WEBHOOK,
     InstallationReader,
 )
-from bayplan.doctor.services import REPORTS
-from bayplan.doctor.state import check_pause
 from policies.rules.registry import rules_for
 from policies.values.cluster import RECORDS
 from policies.values.drains import HOLDS
@@ -114,7 +115,7 @@ def _scheduling(installation: InstallationReader, result: DoctorResult) -> Itera
     elif EXTENDER not in down:
         if down & {POLICY, DESCHEDULER} and any(replica.readyz for replica in installation.replicas):
             yield "The extender still runs" + (", with the last valid policy." if POLICY in down else ".")
-    elif any(container.service == SCHEDULER for container in installation.containers):
+    elif installation.containers_of(SCHEDULER):
         yield f"New pods that use {SECOND_SCHEDULER} may stay Pending."
     else:
         yield "kube-scheduler places pods without the extender, provided that it has `ignorable: true`."

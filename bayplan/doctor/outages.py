@@ -8,9 +8,13 @@ from contextlib import suppress
 from functools import partial
 from typing import Final
 
-from bayplan.doctor import crds, services
-from bayplan.doctor.findings import CannotCheckError, DoctorResult, Outage, Severity, error
-from bayplan.doctor.installation import (
+from bayplan.doctor.result import DoctorResult, Outage
+from bayplan.doctor.services import workloads
+from bayplan.doctor.setup import crds
+from bayplan.doctor.setup.installed import check_policy
+from bayplan.findings import CannotCheckError, Severity, error
+from bayplan.helm import VALUES_FILE
+from bayplan.installation.reader import (
     DESCHEDULER,
     EXTENDER,
     POLICY,
@@ -19,9 +23,7 @@ from bayplan.doctor.installation import (
     WEBHOOK,
     InstallationReader,
     InstalledContainer,
-    check_policy,
 )
-from bayplan.helm import VALUES_FILE
 from policies.values.formatting import name_some
 from sources.kube.api import ApiError
 from sources.prometheus.service import find_service
@@ -80,7 +82,7 @@ def _invalid_policy(installation: InstallationReader) -> Iterator[Outage]:
 
 def _source_failure(installation: InstallationReader) -> str:
     """Return the error with which all queries of the descheduler's last run failed, unless that run is old."""
-    if services.is_run_overdue(installation):
+    if workloads.is_run_overdue(installation):
         return ""
     troubles = dict(installation.last_run.get("troubles") or {})
     failure = str(troubles.pop("signals", ""))
@@ -133,16 +135,18 @@ def _service(installation: InstallationReader, *, service: str) -> Iterator[Outa
     containers = installation.running(service)
     if any(_is_up(installation, container) for container in containers):
         return
-    own_findings = [finding for container in containers for finding in services.check_workload(installation, container)]
+    own_findings = [
+        finding for container in containers for finding in workloads.check_workload(installation, container)
+    ]
     if own_findings:
         yield Outage(frozenset({service}), _HEADLINES[service], own_findings)
 
 
 def _is_up(installation: InstallationReader, container: InstalledContainer) -> bool:
     if container.kind != "cronjob":
-        return any(map(services.is_ready, installation.pods_of(container)))
+        return any(map(workloads.is_ready, installation.pods_of(container)))
     if container.workload["spec"].get("suspend"):
         return False
     # A run may do its work and still fail, as when Prometheus is down. It then leaves a report.
-    fails = any(finding.severity is Severity.ERROR for finding in services.check_workload(installation, container))
-    return not (fails and (not installation.last_run or services.is_run_overdue(installation)))
+    fails = any(finding.severity is Severity.ERROR for finding in workloads.check_workload(installation, container))
+    return not (fails and (not installation.last_run or workloads.is_run_overdue(installation)))

@@ -7,18 +7,18 @@ from typing import Final
 
 import click
 
+from bayplan.cluster.load import estimates_pressure, measured_scores, reported_users
 from bayplan.exits import ClusterUnreachable
 from bayplan.explain.drains import explain_drain
 from bayplan.explain.if_enrolled import explain_if_enrolled
 from bayplan.explain.inputs import Inputs, Json, LiveInputs
 from bayplan.explain.listed import as_judged_in, explain_listing, why_plans_are_shown
-from bayplan.explain.load import estimates_pressure, full_shares, measured_scores, reported_users
 from bayplan.explain.namespaced import choose_workload
-from bayplan.explain.namespaced_printing import describe_past
 from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
 from bayplan.explain.services import explain_requests, explain_services
 from bayplan.explain.steering import explain_sampling, explain_steering
+from bayplan.explain.text.namespaced import describe_past
 from bayplan.explain.waiting import explain_waits
 from bayplan.terminal import echo
 from descheduler.reporting.reporter import in_shares, top_users
@@ -239,7 +239,7 @@ def _policy(inputs: Inputs, namespace: str | None = None) -> Json:
     chosen = inputs.chosen
     policy: Json = {"policyHash": chosen.loaded.hash, "judgedBy": chosen.as_json(), "mode": chosen.policy.mode}
     policy["reportedMode"] = (inputs.report.get("lastRun") or {}).get("mode")
-    policy["fullAt"] = full_shares(chosen.policy)
+    policy["fullAt"] = chosen.policy.signals.full_shares()
     policy["steeredBy"] = chosen.policy.steering.by
     policy |= explain_listing(chosen.policy, namespace, own_namespace=inputs.namespace)
     return policy | ({"descheduler": state} if state else {})

@@ -12,6 +12,7 @@ import click
 import orjson
 
 from bayplan.cluster.access import cluster_connection
+from bayplan.cluster.policy_choice import NoInstalledPolicy
 from bayplan.examples import examples
 from bayplan.exits import BadSnapshot
 from bayplan.explain import answers
@@ -26,7 +27,6 @@ from bayplan.options import (
     whole_option,
     wide_output_option,
 )
-from bayplan.policy.choice import NoInstalledPolicy
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.presets import DEFAULT_PRESET
 from sources.kube.api import Forbidden

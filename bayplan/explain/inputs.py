@@ -1,6 +1,7 @@
 """The inputs of an explanation, which come from a live cluster or a saved snapshot."""
 
-from bayplan.explain.live_inputs import Json, LiveInputs
+from bayplan.cluster.live_sources import Json
+from bayplan.explain.live_inputs import LiveInputs
 from bayplan.explain.saved_inputs import SavedInputs
 
 __all__ = ["Inputs", "Json", "LiveInputs", "SavedInputs"]

@@ -9,13 +9,12 @@ from pathlib import Path
 from typing import Any
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS, read_holds
-from bayplan.cluster.signals import NoExtenderError, ask_extender, ask_for_scores, connect_prometheus
+from bayplan.cluster.live_sources import Json, LiveSources
+from bayplan.cluster.load import LoadUnreadableError
 from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable
 from bayplan.explain.live_drains import LiveDrainPreviewer
-from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.explain.namespaced import NamespaceReader
 from bayplan.objectives.autoscalers import hpa_finder
-from bayplan.policy.choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
 from descheduler.cycle.work_meter import cores_in
 from descheduler.moves.surge.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
@@ -29,7 +28,6 @@ from policies.eviction.checks.work_in_progress import find_workers, may_be_worke
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.known_load import KnownLoad
 from policies.explain.evaluation import EvictionCase
-from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.objectives.latency_objectives import find_objectives
 from policies.rules.analysis import nodes_in_trouble
@@ -37,7 +35,7 @@ from policies.rules.load.throttling import pods_to_check_for_pressure
 from policies.rules.objectives.cpu_wait import limited_misses
 from policies.rules.registry import rules_for
 from policies.rules.repair import violations
-from policies.scope import next_scheduler, nodes_with_series
+from policies.scope import nodes_with_series
 from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
@@ -56,18 +54,15 @@ from sources.kube.api import ApiError, Forbidden, NotFound, ask_server_time
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import MalformedObject, decode_checked
-from sources.kube.enrolment import EnrolmentReader
 from sources.kube.leases import heartbeat_prefix, read_controls
-from sources.kube.related import ObjectQuery, RelatedObjects, named
+from sources.kube.related import ObjectQuery, named
 from sources.kube.report.misplaced_since import decode_since
 from sources.kube.report.objective_limits import decode_tolerances
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import SystemClock
 from sources.signals.prometheus.narrowing import NarrowedQueryRunner
-from sources.signals.prometheus.reader import PrometheusReader, QuerySource
+from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory, pod_use_failure
-
-type Json = dict[str, Any]
 
 
 def eviction_context(
@@ -100,38 +95,17 @@ def _recent_cpu_of_workers(past: Traces, context: EvictionContext) -> dict[str, 
     return recent_cpu
 
 
-class LiveInputs:
-    """Reads a cluster, its extender and its Prometheus. `missing` maps each unavailable input to the reason."""
+class LiveInputs(LiveSources):
+    """Adds what an explanation needs: the objects around its subject, their history, and what Bayplan has stored."""
 
     def __init__(self, api: KubeClient, pool: Executor, *, namespace: str, policy: Path | None) -> None:
-        self.namespace = namespace
-        self.missing: dict[str, str] = {}
+        super().__init__(api, pool, namespace=namespace, policy=policy)
         self.traces: Mapping[str, Traces | None] = {}
         self.find_hpa = hpa_finder(api)
-        self._api = api
-        self._pool = pool
-        self._policy_file = policy
-        self._objects = RelatedObjects(api, pool)
-
-    @cached_property
-    def chosen(self) -> ChosenPolicy:
-        """The policy passed on the command line, or else the one in the cluster's ConfigMap."""
-        if self._policy_file is not None:
-            return given_policy(self._policy_file)
-        try:
-            return installed_policy(self._api, self.namespace)
-        except NoInstalledPolicy as error:
-            self.missing["policy"] = error.cause
-            raise
 
     def within(self, namespace: str) -> NamespaceReader:
         """Return a reader that needs no right outside a namespace."""
         return NamespaceReader(self._api, self._pool, namespace, missing=self.missing)
-
-    @property
-    def loaded(self) -> LoadedPolicy:
-        """The chosen policy with its hash."""
-        return self.chosen.loaded
 
     @cached_property
     def records(self) -> tuple[EvictionRecord, ...]:
@@ -174,11 +148,6 @@ class LiveInputs:
         rejected = self.report.get("state") == State.POLICY_REJECTED
         return replace(controls, unreadable=None, rejection=self.report.get("cause") if rejected else None)
 
-    @cached_property
-    def load(self) -> LoadReader:
-        """A reader for the present load of nodes and pods."""
-        return LoadReader(self._api, self._pool, self.loaded.policy, self.prometheus)
-
     def pod_use(self, case: EvictionCase, pods: Sequence[Pod], resource: str) -> Mapping[str, float]:
         """Return the usage of a resource by UID, for those of a case's pods that are measured."""
         if (grid := case.pod_use.get(resource)) is not None:
@@ -210,45 +179,6 @@ class LiveInputs:
             if what in MANDATORY_KINDS or not cluster.workloads:
                 raise ClusterUnreachable(f"the {what} cannot be listed: {cause}")
         return cluster
-
-    def _enrolled(self, pods: Sequence[Pod]) -> Cluster:
-        """Return the cluster as read so far, with the enrolment state of these pods' namespaces."""
-        policy = self.loaded.policy
-        if policy.enrols or policy.steers_by_webhook:
-            self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
-        return EnrolmentReader(self._api, self.namespace, SystemClock()).add_to(self._objects.cluster(), policy)
-
-    def placement(self, pod: Pod | None) -> Json | None:
-        """Return the extender's verdict on every node for a pod, or the node scores if `pod` is None.
-
-        Where the webhook steers there are no verdicts, so this returns only the scores.
-        """
-        if self.loaded.policy.steers_by_webhook:
-            return self._node_scores()
-        path, query = ("/nodes", None) if pod is None else ("/explain", {"pod": str(pod)})
-        if pod is not None and (scheduler := next_scheduler(pod, self._enrolled([pod]))) != pod.scheduler_name:
-            query = {"pod": str(pod), "scheduler": scheduler}
-        try:
-            page = ask_extender(self._api, self.namespace, path, query)
-        except NoExtenderError as error:
-            if self.loaded.policy.needs_extender:
-                self.missing["node verdicts"] = str(error)
-            return None
-        if page["policyHash"] != self.loaded.hash:
-            self.missing["policy"] = f"the extender uses policy {page['policyHash']}, not {self.loaded.hash}"
-        return page
-
-    def _node_scores(self) -> Json | None:
-        if not self.loaded.policy.needs_steering:
-            return None
-        try:
-            page = ask_for_scores(self._api, self.namespace, self.loaded.policy)
-        except NoExtenderError as error:
-            self.missing["node scores"] = str(error)
-            return None
-        if page["policyHash"] != self.loaded.hash:
-            self.missing["policy"] = f"the nodes were scored by policy {page['policyHash']}, not {self.loaded.hash}"
-        return page
 
     def case(self, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
         """Read the data that the eviction rules and safety checks need to evaluate the given pods and nodes."""
@@ -427,12 +357,6 @@ class LiveInputs:
             return case
         recent_cpu = assume_steady({CPU: self.pod_use(case, workers, CPU)})
         return replace(case, context=case.context.with_recent_cpu(recent_cpu))
-
-    def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
-        """Connect to the policy's Prometheus. From outside a pod, a Service is reached through the API server."""
-        settings = self.loaded.policy.signals.prometheus
-        settings = settings.model_copy(update={"timeout": max(settings.timeout, min_timeout)})
-        return connect_prometheus(self._api, settings, namespace=self.namespace, installed=self.chosen.installed)
 
     def events(self, pod: Pod) -> list[Json]:
         """Return the descheduler's newest event about a pod for each event reason."""

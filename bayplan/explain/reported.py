@@ -3,15 +3,14 @@
 from collections.abc import Mapping
 from typing import Any
 
-from bayplan.explain.inputs import Inputs, Json
-from bayplan.explain.load import (
+from bayplan.cluster.load import (
     describe_load,
     estimates_pressure,
-    full_shares,
     measured_pressure,
     measured_scores,
     newest_pressure,
 )
+from bayplan.explain.inputs import Inputs, Json
 from policies.eviction.checks.limits import LIMITS
 from policies.explain.evaluation import EvictionCase
 from policies.rules.registry import RuleInput, rules_for
@@ -99,7 +98,7 @@ class ServiceFindings:
         policy = self._case.context.policy
         estimated = estimates_pressure(policy.signals.source)
         load = describe_load(
-            self.load_of(node), full_shares(policy), pressure=self.pressure_of(node), estimated=estimated
+            self.load_of(node), policy.signals.full_shares(), pressure=self.pressure_of(node), estimated=estimated
         )
         seen = f"its node is at {load}" if load else "its node's load cannot be read from here"
         if is_wanted or self._decisions is None:

@@ -11,10 +11,11 @@ import click
 import numpy as np
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS
+from bayplan.cluster.live_sources import Json
+from bayplan.cluster.policy_choice import given_policy
 from bayplan.exits import NotInstalled
 from bayplan.explain.live_drains import ROOM
-from bayplan.explain.live_inputs import Json, eviction_context
-from bayplan.policy.choice import given_policy
+from bayplan.explain.live_inputs import eviction_context
 from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
 from policies.explain.evaluation import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
@@ -199,7 +200,7 @@ class SavedInputs:
         """Compute a plan for the snapshot, and say where it would place a pending pod or why it would not."""
         if self.snapshot.partial:
             return [_NOT_JUDGED]
-        from bayplan.plan.solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
+        from bayplan.solver import require_solver  # noqa: PLC0415  # slow to import, and needed only here
         from descheduler.plans.dry_run import DryRunner  # noqa: PLC0415
 
         policy = self.loaded.policy

@@ -1,17 +1,19 @@
 """Works out how often the descheduler ran, which turns its limits for a run into limits for a rolling window."""
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 from typing import Final
 
-from bayplan.crontab import DAYS, field_values, split_fields, weekday_values
+from bayplan.crontab import parse_crontab
 from bayplan.importing.settings import Outcome, Raw, Settings
 from policies.model.fields import duration_text, shown
 from policies.values.pods import duration
 
 ASSUMED_INTERVAL: Final = 300.0  # the chart's for a Deployment; its CronJob's is shorter, and would allow more
 _ZONE: Final = re.compile(r"(?:CRON_)?TZ=(\S+)\s+")
+_DAYS: Final = ("Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat")
 _HOURS = 24
 _MINUTES = 60
 
@@ -59,18 +61,17 @@ def _from_cron(running: Settings) -> Schedule | None:
     if text.startswith("@every "):
         return _every(text.removeprefix("@every ").strip(), running, "schedule")
     try:
-        minute, hour, day, month, weekday = split_fields(text)
-        minutes = field_values(minute, 0, _MINUTES - 1)
-        hours = field_values(hour, 0, _HOURS - 1)
-        days = [DAYS[number] for number in weekday_values(weekday)]
+        crontab = parse_crontab(text)
     except ValueError:
         running.note(Outcome.NOT_HERE, "schedule", f"expected five fields of a crontab, got {shown(text)}")
         return None
-    starts = [start_hour * _MINUTES + at for start_hour in hours for at in minutes]
+    _, hour, day, month, _ = crontab.fields
+    days = [_DAYS[number] for number in crontab.weekdays]
+    starts = crontab.starts
     interval = 60.0 * min(late - early for early, late in pairwise([*starts, starts[0] + _HOURS * _MINUTES]))
-    base: Raw = {"days": days} if len(days) < len(DAYS) else {}
+    base: Raw = {"days": days} if len(days) < len(_DAYS) else {}
     # "Every few hours" sets a pace. Named hours are the times at which evictions are welcome.
-    spans = [] if hour.startswith("*") or len(hours) == _HOURS else _spans(hours)
+    spans = [] if hour.startswith("*") or len(crontab.hours) == _HOURS else _spans(crontab.hours)
     zone = {"timeZone": zone_name} if zone_name else {}
     windows = tuple(base | span | zone for span in spans or [{}] if base or span)
     kept = "its hours and days are the rules' windows" if windows else "Bayplan has its own schedule"
@@ -83,7 +84,7 @@ def _from_cron(running: Settings) -> Schedule | None:
     return Schedule(interval, windows)
 
 
-def _spans(hours: list[int]) -> list[Raw]:
+def _spans(hours: Sequence[int]) -> list[Raw]:
     """Join consecutive hours into spans with a start and an end."""
     starts = (hour for hour in hours if hour - 1 not in hours)
     ends = (hour + 1 for hour in hours if hour + 1 not in hours)

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
-from bayplan.doctor.findings import Finding, error, note, unchecked, warning
+from bayplan.findings import Finding, error, note, unchecked, warning
 from bayplan.helm import VALUES_FILE, write_value
 from bayplan.objectives.probes import ObjectiveProbes, needs_prometheus
 from policies.model.rules.objectives import ObjectivesRule

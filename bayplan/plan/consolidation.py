@@ -1,11 +1,12 @@
 """Prints the answer of `bayplan plan solve --consolidate`."""
 
 import json
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from bayplan.explain.printing import columns
+from bayplan.fewer_nodes.wording import describe_gain, headline, pins_by_check
+from bayplan.terminal import columns
 from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.eviction.checks.storage import LOCAL_STORAGE
 from policies.eviction.checks.workload import READY_FLOOR
@@ -20,7 +21,6 @@ from policies.values.pods import SAFE_VOLUMES
 
 _MOST_ROWS: Final = 30  # of each table; with more nodes than this, the answer is summed up to fit a screen
 _SAMPLE_ROWS: Final = 5
-_NAMED = 3
 _MOST_CHANGES = 8
 _RESOURCES: Final = {"cpu": "CPU"}
 
@@ -47,16 +47,6 @@ def as_json(answer: Consolidation, cluster: Cluster) -> str:
 
 def _reason(move: Move) -> str:
     return f"empties {move.source}" if move.serves == move.source else f"makes room for a pod of {move.serves}"
-
-
-def headline(answer: Consolidation) -> str:
-    """Say in one sentence how many nodes could go."""
-    if not answer.nodes:
-        return "No node could be emptied"
-    nodes = format_count(len(answer.nodes) + len(answer.stays), "node")
-    if not answer.moves:
-        return f"{len(answer.nodes)} of {nodes} could go without a move"
-    return f"{len(answer.nodes)} of {nodes} could be emptied with {format_count(len(answer.moves), 'move')}"
 
 
 def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
@@ -93,17 +83,6 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
         yield from (f"    {line}" for line in _first_changes(gain))
     if advice := [f"  {line}" for line in _advice(answer, policy)]:
         yield from ("", "What to try", *advice)
-
-
-def describe_gain(gain: PinGain, answer: Consolidation, *, priced: bool) -> str:
-    """Say in one sentence how many nodes could go now, and how many if some workloads may move."""
-    now, then = (
-        f" (cost {format_number(result.saving)})" if priced and result.nodes else "" for result in (answer, gain)
-    )
-    names = [f"{ref.namespace}/{ref.name}" for ref in gain.workloads[:_NAMED]]
-    more = f" and {len(gain.workloads) - _NAMED} more" if len(gain.workloads) > _NAMED else ""
-    today = f"{format_count(len(answer.nodes), 'node') if answer.nodes else 'No node'} could go now{now}"
-    return f"{today}; {gain.nodes}{then} if {', '.join(names)}{more} may move"
 
 
 def _first_changes(gain: PinGain) -> list[str]:
@@ -159,19 +138,6 @@ def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
         yield "A limit of 0 in plan.consolidation.limits or plan.maxDisruptions forbids these moves"
     elif answer.duration:
         yield f"Under plan.consolidation.limits, the moves would take {format_duration(answer.duration)} or more"
-
-
-def pins_by_check(answer: Consolidation) -> dict[str, list[tuple[str, Pin, bool]]]:
-    """Return the nodes that each check pins, each with one of its pins and whether no other check pins it.
-
-    The safety check that pins the most nodes comes first.
-    """
-    found = defaultdict(list)
-    for name, stay in answer.stays.items():
-        first = {pin.check: pin for pin in reversed(stay.pins)}
-        for check, pin in first.items():
-            found[check].append((name, pin, len(first) == 1))
-    return dict(sorted(found.items(), key=lambda pair: (-len(pair[1]), pair[0])))
 
 
 def _pin_rows(answer: Consolidation) -> Iterator[tuple[str, ...]]:

@@ -9,7 +9,11 @@ from typing import Any, Final, Literal
 
 import click
 
-from bayplan.assess.fewer_nodes import (
+from bayplan.cluster.access import ClusterAccess, cluster_connection, live_policy, live_snapshot
+from bayplan.cluster.policy_choice import ChosenPolicy, given_policy
+from bayplan.examples import examples
+from bayplan.exits import BadSnapshot
+from bayplan.fewer_nodes.search import (
     DEFAULT_PAST_DAYS,
     Search,
     consolidate_inputs,
@@ -17,10 +21,7 @@ from bayplan.assess.fewer_nodes import (
     why_not_judged,
     why_requests_mislead,
 )
-from bayplan.assess.reading import read_cluster, read_files
-from bayplan.cluster.access import ClusterAccess, cluster_connection, live_policy, live_snapshot, policy_or_default
-from bayplan.examples import examples
-from bayplan.exits import BadSnapshot, NotInstalled
+from bayplan.gathering.reading import read_cluster, read_files
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import (
     check_whole,
@@ -32,20 +33,19 @@ from bayplan.options import (
     wide_output_option,
 )
 from bayplan.plan import consolidation
-from bayplan.policy.choice import ChosenPolicy, given_policy
+from bayplan.solver import require_solver
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from descheduler.plans.dry_run import DryRunner
 from descheduler.plans.printing import as_json, print_room, print_tables
 from descheduler.plans.problem.by_purpose import ComputedPlan
 from descheduler.solver import protocol
-from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.opening import replay as replay_lines
 from descheduler.solver.solution import LARGEST
 from policies.model.enforcing import describe_reach
 from policies.model.policy import Policy
 from policies.plans.observed import unlisted_in
-from policies.values.formatting import INSTALL_OPTIMISER, printable
+from policies.values.formatting import printable
 from sources.input_files import InputError, read_input
 from sources.runtime import SystemClock
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
@@ -66,19 +66,6 @@ def with_plan_overrides(policy: Policy, changes: Mapping[str, Any]) -> Policy:
     if plan.solver == "command" and not plan.command:
         raise click.UsageError("--solver command requires plan.command in the policy")
     return policy.model_copy(update={"plan": plan})
-
-
-def require_solver(policy: Policy) -> GuardedSolver:
-    """Return the policy's solver, or raise `NotInstalled` if it needs OR-Tools and OR-Tools is missing."""
-    try:
-        return open_solver(policy.plan, resident=False)
-    except ModuleNotFoundError as missing:
-        if (missing.name or "").partition(".")[0] != "ortools":
-            raise
-        raise NotInstalled(
-            f"solver {policy.plan.solver} needs OR-Tools, which is not installed; "
-            f"{INSTALL_OPTIMISER}, or choose --solver command"
-        ) from missing
 
 
 def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> int | Literal["any"] | None:
@@ -314,7 +301,7 @@ def replay(problem: Path, *, policy: Path | None, solver: str | None) -> None:
         raise BadSnapshot(printable(f"{problem}: {error}")) from error
     except protocol.MalformedError as malformed:
         raise BadSnapshot("\n".join(printable(f"{problem}: {fault}") for fault in malformed.faults)) from malformed
-    wanted = with_plan_overrides(policy_or_default(policy).policy, {"solver": solver})
+    wanted = with_plan_overrides(given_policy(policy).policy, {"solver": solver})
     with progress("solving"):
         for line in replay_lines(saved, require_solver(wanted), stop_on_signals()):
             echo(line)

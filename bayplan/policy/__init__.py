@@ -1,5 +1,4 @@
-"""The command `bayplan policy`, and what other commands need to know about a policy.
+"""The command `bayplan policy`.
 
-Read `command.py` first. `choice.py` chooses the policy that any command goes by. The policy's settings are defined in
-`policies/model/`.
+Read `command.py` first. The policy's settings are defined in `policies/model/`.
 """

@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NoReturn
 
 import click
-from pydantic import ValidationError
 from rich.table import Column, Table
 from rich.text import Text
 
@@ -16,14 +15,15 @@ from bayplan.exits import BadPolicy, Exit
 from bayplan.options import (
     DEFAULT_NAMESPACE,
     POLICY_NAME,
+    checked_prometheus_url,
     duration,
     live_kubeconfig_option,
     namespace_option,
     output_option,
     policy_file,
 )
-from bayplan.policy.files import read_given_policy
-from bayplan.policy.powers import describe_lists, describe_powers, lists_of, powers_of
+from bayplan.policy_files import read_given_policy
+from bayplan.powers import describe_lists, describe_powers, lists_of, powers_of
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
 from policies.model.differences import changed_settings
@@ -35,14 +35,13 @@ from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import preset_names, preset_purpose, preset_text
 from policies.model.removed import REMOVED_PRESETS, describe_removed_preset
 from policies.model.schema import default_text, json_schema
-from policies.model.signals import Prometheus
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
 from policies.rules.registry import rules_for
 from policies.values.formatting import format_share
 from sources.policy_file import read_policy
 
 if TYPE_CHECKING:
-    from sources.signals.probing import Report
+    from bayplan.policy.live_check import ClusterReport
 
 _LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
 
@@ -140,7 +139,7 @@ def _given(file: Path | None, preset_name: str | None, *, as_services: bool) -> 
 
 def _installed(kubeconfig: Path | None, namespace: str) -> tuple[LoadedPolicy, str]:
     from bayplan.cluster.access import cluster_connection  # noqa: PLC0415  # the Kubernetes client is slow to import
-    from bayplan.policy.choice import NoInstalledPolicy, read_installed_text  # noqa: PLC0415
+    from bayplan.cluster.policy_choice import NoInstalledPolicy, read_installed_text  # noqa: PLC0415
 
     try:
         with cluster_connection(kubeconfig) as api:
@@ -151,7 +150,7 @@ def _installed(kubeconfig: Path | None, namespace: str) -> tuple[LoadedPolicy, s
     return load(text, file=where), where
 
 
-def _finish_live(report: Report, *, fields: dict[str, Any] | None) -> NoReturn:
+def _finish_live(report: ClusterReport, *, fields: dict[str, Any] | None) -> NoReturn:
     """Print the report on the signals, and exit with its status.
 
     If `fields` is given, the report is merged into it and printed as JSON.
@@ -163,15 +162,6 @@ def _finish_live(report: Report, *, fields: dict[str, Any] | None) -> NoReturn:
     else:
         _print_json(fields | {"live": live_check.as_json(report)})
     raise click.exceptions.Exit(live_check.exit_code(report))
-
-
-def checked_prometheus_url(url: str) -> str:
-    """Validate `--prometheus-url` and return it in the form that a policy stores."""
-    try:
-        return Prometheus(url=url).url
-    except ValidationError as error:
-        message = error.errors()[0]["msg"].removeprefix("Value error, ")
-        raise click.BadParameter(message, param_hint="--prometheus-url") from error
 
 
 @policy.command("import", epilog=examples("bayplan policy import descheduler.yaml > policy.yaml"))
@@ -190,7 +180,7 @@ def import_(file: Path, interval: float | None, pick: int | None) -> None:
     standard input. The command prints a policy that only observes, and says on standard error what becomes of each
     setting. It exits with 3 if it cannot understand FILE.
     """
-    from bayplan.importing.command import import_policy  # noqa: PLC0415  # the other commands do not need it
+    from bayplan.policy.import_command import import_policy  # noqa: PLC0415  # the other commands do not need it
 
     import_policy(file, interval=interval, pick=pick)
 

@@ -1,25 +1,23 @@
 """`bayplan policy check --live`: probes a policy's signals in a cluster and prints a report. Read-only."""
 
-import logging
-from contextlib import closing, suppress
+from contextlib import suppress
 from dataclasses import dataclass, fields, replace
 from functools import partial
 from pathlib import Path
-from time import monotonic
 from typing import Any, Final
 
 from rich.table import Column, Table
 from rich.text import Text
 
 from bayplan.cluster.access import cluster_connection
+from bayplan.cluster.load import measured_scores
+from bayplan.cluster.policy_choice import NoInstalledPolicy, installed_policy
+from bayplan.cluster.probing import probe_signals
 from bayplan.cluster.signals import NO_CREDENTIALS, NoExtenderError, ask_for_scores, open_prometheus
-from bayplan.doctor.findings import Finding, Severity
 from bayplan.exits import BadPolicy, Exit, require_listed
-from bayplan.explain.load import measured_scores
+from bayplan.findings import Finding, Severity
 from bayplan.objectives.findings import objective_findings
 from bayplan.objectives.probes import ANNOTATED_KINDS, ObjectiveProbes, probe_objectives, read_services
-from bayplan.options import DEFAULT_NAMESPACE
-from bayplan.policy.choice import NoInstalledPolicy, installed_policy
 from bayplan.tables import console
 from bayplan.terminal import echo
 from policies.model.fields import duration_text
@@ -28,17 +26,13 @@ from policies.model.loading import content_hash
 from policies.model.policy import Policy, with_prometheus
 from policies.values.cluster import Cluster
 from policies.values.formatting import printable
-from sources.kube.api import KubeApi, ServerTime
+from sources.kube.api import ServerTime
 from sources.kube.client import KubeClient
 from sources.kube.listing import NODES, PODS, list_cluster
 from sources.signals.probing import (
     NO_NODE_PRESSURE,
     Probe,
     Report,
-    Targets,
-    probe_kubelets,
-    probe_metrics_server,
-    probe_prometheus,
 )
 from sources.signals.reader import first_and_count
 
@@ -46,40 +40,29 @@ _MOST_ROWS: Final = 50
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class _ClusterReport(Report):
+class ClusterReport(Report):
     """A report with the objectives, and what was found about them."""
 
     objectives: ObjectiveProbes
     findings: tuple[Finding, ...]
 
 
-def _messages(report: Report) -> dict[str, list[str]]:
+def _messages(report: ClusterReport) -> dict[str, list[str]]:
     """Return the errors, warnings and notes. Objectives that cannot be checked count as an error."""
     found = {"error": report.errors, "warning": report.warnings, "note": report.notes}
-    if isinstance(report, _ClusterReport):
-        for finding in report.findings:
-            severity = "error" if finding.severity is Severity.UNCHECKED else finding.severity
-            found[severity].append(f"{finding.seen} ({finding.fix})")
+    for finding in report.findings:
+        severity = "error" if finding.severity is Severity.UNCHECKED else finding.severity
+        found[severity].append(f"{finding.seen} ({finding.fix})")
     return found
 
 
-def _probes(report: Report) -> tuple[Probe, ...]:
-    slos = report.objectives.slos if isinstance(report, _ClusterReport) else None
-    return tuple(probe for part in (report, slos) if part and not part.lost for probe in part.probes)
-
-
-def _objectives(report: Report) -> list[dict[str, Any]]:
-    return [*report.objectives.rows()] if isinstance(report, _ClusterReport) else []
+def _probes(report: ClusterReport) -> tuple[Probe, ...]:
+    return tuple(probe for part in (report, report.objectives.slos) if part and not part.lost for probe in part.probes)
 
 
 def probe_cluster(
-    policy: Policy,
-    kubeconfig: Path | None,
-    *,
-    direct: bool = False,
-    namespace: str = DEFAULT_NAMESPACE,
-    installed: bool = False,
-) -> Report:
+    policy: Policy, kubeconfig: Path | None, *, direct: bool, namespace: str, installed: bool
+) -> ClusterReport:
     """List nodes, pods and workloads, and run every query. Bayplan does not need to be installed.
 
     If the source cannot be read from here but the extender reads the same signals, its results are reported.
@@ -102,12 +85,12 @@ def probe_cluster(
         return _with_objectives(report, probe_objectives(local, replace(listed, now=now), known=known, connect=connect))
 
 
-def _with_objectives(report: Report, objectives: ObjectiveProbes) -> _ClusterReport:
+def _with_objectives(report: Report, objectives: ObjectiveProbes) -> ClusterReport:
     findings = objective_findings(objectives)
     if report.lost and report.policy.signals.source == "prometheus":  # which is said once
         findings = [finding for finding in findings if finding.severity is not Severity.UNCHECKED]
     own = {field.name: getattr(report, field.name) for field in fields(report)}
-    return _ClusterReport(**own, objectives=objectives, findings=tuple(findings))
+    return ClusterReport(**own, objectives=objectives, findings=tuple(findings))
 
 
 def _probe_extender(policy: Policy, api: KubeClient, listed: Cluster, namespace: str) -> Report:
@@ -146,40 +129,14 @@ def _probe_extender(policy: Policy, api: KubeClient, listed: Cluster, namespace:
     return Report(policy=policy, probes=tuple(probes), left_out=left_out)
 
 
-def probe_signals(
-    policy: Policy, api: KubeApi, listed: Cluster, *, namespace: str = DEFAULT_NAMESPACE, direct: bool = False
-) -> Report:
-    """Run every query, and compare the answers with the listed nodes and pods."""
-    targets = Targets.of(policy, nodes=listed.nodes, pods=listed.pods.values(), at=listed.now)
-    if policy.signals.source == "none":
-        return Report(policy=policy)
-    logging.disable(logging.WARNING)  # the report has every warning of the readers
-    try:
-        if policy.signals.source == "metrics-server":
-            return probe_metrics_server(policy, api, targets)
-        if policy.signals.source == "kubelet":
-            return probe_kubelets(policy, api, targets)
-        began = monotonic()
-        source, why = open_prometheus(policy.signals.prometheus, api, at=listed.now, namespace=namespace, direct=direct)
-        # The wait for a proxy that hangs would otherwise look like a clock that is ahead.
-        targets = replace(targets, at=targets.at + monotonic() - began)
-        with closing(source):
-            report = probe_prometheus(policy, source, targets)
-        if report.lost and why:
-            return replace(report, lost=f"{why}; directly: {report.lost}; try a port-forward with --prometheus-url")
-        return report
-    finally:
-        logging.disable(logging.NOTSET)
-
-
-def exit_code(report: Report) -> Exit:
+def exit_code(report: ClusterReport) -> Exit:
     """Return the exit code for a report; warnings do not affect it."""
     if report.lost:
         return Exit.NO_SIGNALS
     return Exit.BAD_SIGNALS if _messages(report)["error"] else Exit.OK
 
 
-def as_json(report: Report) -> dict[str, Any]:
+def as_json(report: ClusterReport) -> dict[str, Any]:
     """Return the report as a JSON object."""
     messages = _messages(report)
     return {
@@ -188,7 +145,7 @@ def as_json(report: Report) -> dict[str, Any]:
         "effective": {} if report.lost else _effective(report.policy),
         "leftOut": dict(report.left_out),
         "queries": [_fields(probe) for probe in _probes(report)],
-        "objectives": _objectives(report),
+        "objectives": [*report.objectives.rows()],
     }
 
 
@@ -216,7 +173,7 @@ def _fields(probe: Probe) -> dict[str, Any]:
     }
 
 
-def print_report(report: Report) -> None:
+def print_report(report: ClusterReport) -> None:
     """Print a row for each query, then the findings."""
     out = console()
     if probes := _probes(report):
@@ -226,7 +183,7 @@ def print_report(report: Report) -> None:
             table.add_row(*_row(probe))
         out.print(table)
         out.print("in effect: " + ", ".join(f"{name} {value}" for name, value in _effective(report.policy).items()))
-    if rows := _objectives(report):
+    if rows := [*report.objectives.rows()]:
         out.print(_objectives_table(rows))
     for why in sorted(set(report.left_out.values())):
         nodes = sorted(name for name, reason in report.left_out.items() if reason == why)
@@ -246,7 +203,7 @@ def _objectives_table(rows: list[dict[str, Any]]) -> Table:
     return table
 
 
-def _summary(report: Report) -> str:
+def _summary(report: ClusterReport) -> str:
     if not report.probes:
         return "the policy has no queries"
     if untested := [probe.name for probe in report.probes if not probe.expected and not probe.matched]:

@@ -9,12 +9,12 @@ from typing import Any
 import click
 
 from bayplan.cluster.access import cluster_connection
-from bayplan.doctor.installation import InstallationReader
+from bayplan.cluster.period import parse_since, period_in
 from bayplan.examples import examples
 from bayplan.exits import ClusterUnreachable
+from bayplan.installation.reader import InstallationReader
 from bayplan.options import html_option, kubeconfig_option, namespace_option, output_option, refuse_overwriting
 from bayplan.report.moves import MoveHistory
-from bayplan.report.period import parse_since, period_in
 from bayplan.report.printing import report_html, report_lines
 from bayplan.terminal import echo, echo_document
 from descheduler.records.store import RecordStore, RecordsUnreadable

@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from bayplan.assess.html.document import Cell, render_cards, render_file, render_table
-from bayplan.assess.html.markup import prose, text
-from bayplan.explain.printing import columns
+from bayplan.cluster.period import Period
+from bayplan.html.document import Cell, render_cards, render_file, render_table
+from bayplan.html.markup import prose, text
 from bayplan.report.moves import Move, MoveHistory, list_moves
-from bayplan.report.period import Period
+from bayplan.terminal import columns
 from policies.totals.wording import ESTIMATED, MEASURES, Balance, Figures, Measure, Result, in_utc, in_words
 from policies.values.totals import NO_NAMESPACE, OTHER_NAMESPACES, Figure
 

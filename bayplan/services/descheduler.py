@@ -16,6 +16,7 @@ import click
 from bayplan.examples import examples
 from bayplan.exits import EXPIRED_HINT, MANDATORY_KINDS, ClusterUnreachable, Exit, NoLease, exit_on_bad_policy
 from bayplan.interrupts import stop_on_signals
+from bayplan.logs import set_up_logging
 from bayplan.options import (
     ProcessSettings,
     common_options,
@@ -25,7 +26,6 @@ from bayplan.options import (
     output_option,
     port_option,
 )
-from bayplan.services.logs import set_up_logging
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
 from descheduler.process import printing

@@ -8,8 +8,8 @@ from typing import Final
 import click
 
 from bayplan.exits import ClusterUnreachable, exit_on_bad_policy
+from bayplan.logs import set_up_logging
 from bayplan.options import ProcessSettings, common_options, diagnostics_access_option, host_option, port_option
-from bayplan.services.logs import set_up_logging
 from extender.http.server import ExtenderServer, ListenerConfig
 from extender.scores.polling import signal_source_opener
 from extender.service import ExtenderDependencies, ExtenderService

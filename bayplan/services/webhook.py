@@ -9,8 +9,8 @@ from pathlib import Path
 import click
 
 from bayplan.exits import ClusterUnreachable, exit_on_bad_policy
+from bayplan.logs import set_up_logging
 from bayplan.options import ProcessSettings, common_options, host_option, port_option
-from bayplan.services.logs import set_up_logging
 from sources.kube.api import ApiError
 from sources.kube.client import connect
 from sources.policy_file import PolicyFile

@@ -36,7 +36,8 @@ def status(*, kubeconfig: Path | None, namespace: str, output: str) -> None:
     # Failed queries are part of the answer; without a handler they would also go to standard error.
     logging.getLogger("sources.signals").addHandler(logging.NullHandler())
     with cluster_connection(kubeconfig) as api, ThreadPoolExecutor(_PARALLEL_REQUESTS) as pool, COLLECTOR.paused():
-        found = StatusReader(api, pool, namespace=namespace).read()
+        reader = StatusReader(api, pool, namespace=namespace)
+        found = reader.read()
     if found is None:
         raise ClusterUnreachable(
             f"Bayplan is not installed in namespace {namespace}. If it runs in another, pass --namespace. "
@@ -45,4 +46,4 @@ def status(*, kubeconfig: Path | None, namespace: str, output: str) -> None:
     if output == "json":
         echo_document(orjson.dumps(found, option=orjson.OPT_INDENT_2))
     else:
-        echo(*render(found, wide=output == "wide"))
+        echo(*render(found, reader.phrases, wide=output == "wide"))

@@ -3,11 +3,11 @@
 from concurrent.futures import Executor
 from typing import Any
 
-from bayplan.doctor.findings import CannotCheckError
-from bayplan.doctor.installation import DESCHEDULER, STEERING, InstallationReader
-from bayplan.doctor.reach import compare_lists, read_reach
-from bayplan.doctor.rights import NeededRight, is_allowed, surge_namespaces
-from bayplan.policy.powers import RIGHTS, Right, eviction_namespaces
+from bayplan.findings import CannotCheckError
+from bayplan.installation.permissions import NeededRight, is_allowed, surge_namespaces
+from bayplan.installation.reach import compare_lists, read_reach
+from bayplan.installation.reader import DESCHEDULER, STEERING, InstallationReader
+from bayplan.powers import RIGHTS, Right, eviction_namespaces
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces
 from sources.kube.api import ApiError
@@ -22,11 +22,8 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
     """
     named = dict.fromkeys(filter(None, (*surge_namespaces(policy), *eviction_namespaces(policy))))
 
-    def accounts_of(service: str) -> set[str]:
-        return {container.account for container in installation.containers if container.service == service}
-
     def review(right: Right) -> dict[str, Any] | None:
-        accounts = accounts_of(STEERING if right.for_gates else DESCHEDULER)
+        accounts = installation.accounts_of(STEERING if right.for_gates else DESCHEDULER)
 
         def allowed(namespace: str) -> bool:
             needed = NeededRight(right.verb, right.resource, namespace)
@@ -38,7 +35,7 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
         return right.as_json(places) if places else None
 
     try:
-        return [*filter(None, pool.map(review, RIGHTS))] if accounts_of(DESCHEDULER) else None
+        return [*filter(None, pool.map(review, RIGHTS))] if installation.accounts_of(DESCHEDULER) else None
     except ApiError:
         return None
 
@@ -53,7 +50,7 @@ def is_restricted_to_observe(installation: InstallationReader) -> bool | None:
 
 
 def admitted_lists(installation: InstallationReader, policy: Policy) -> dict[str, list[str]] | None:
-    """Return the fence's lists, and where the policy's differ. None if it is not in force, or cannot be read."""
+    """Return the admission policy's lists, and where the policy's differ. None if it is not in force, or unreadable."""
     try:
         reach = read_reach(installation)
     except ApiError, CannotCheckError:

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from bayplan.explain.printing import columns
+from bayplan.terminal import columns
 from policies.values.formatting import printable
 
 MOST_LINES: Final = 24

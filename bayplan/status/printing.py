@@ -6,11 +6,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS
-from bayplan.explain.load import describe_load, describe_user, estimates_pressure
-from bayplan.explain.printing import service_cells
-from bayplan.policy.powers import describe_power_troubles, describe_powers
+from bayplan.cluster.load import describe_load, describe_user, estimates_pressure
+from bayplan.objectives.wording import service_cells
+from bayplan.powers import describe_power_troubles, describe_powers
 from bayplan.status import layout
 from bayplan.status.layout import Entry, Section
+from bayplan.status.phrases import Phrases
 from policies.eviction.checks.cluster import PAUSED
 from policies.eviction.checks.order import CHECK_NAMED
 from policies.totals.wording import Balance
@@ -20,27 +21,23 @@ from policies.values.status import STALE, State
 from sources.kube.decode.fields import unix_seconds, unix_seconds_or_none
 
 type _Json = Mapping[str, Any]
-MOST_LINES: Final = layout.MOST_LINES
 _MOST_REASONS: Final = 3
 _LONGEST_REASON: Final = 170  # characters, or two lines
 # Programs read the words on the left in the JSON, so only the text has the plainer ones.
 _PART_TITLES: Final = {"hot nodes": "overloaded nodes", HELD_EVICTIONS: "delayed evictions"}
 _OUTCOMES: Final = {"in vain": "did not help", "refused": "blocked"}
-_LOAD_SENTENCE: Final = re.compile(r"^\S+ is at \S+% \S+\. ")  # as in "node-1 is at 123% CPU. "
-_OBJECTIVE_SENTENCE: Final = re.compile(r"^\S+ misse[sd] its objective( \(.*?\))?\. ")
-_AT_CRON_JOB: Final = re.compile(r"at the CronJob's .+(?=\.$)")
 _ALTERNATIVE: Final = re.compile(r"(?<=;) (?=or )")
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
 
 
-def render(status: _Json, *, wide: bool = False) -> list[str]:
+def render(status: _Json, phrases: Phrases, *, wide: bool = False) -> list[str]:
     """Return the lines of a status. With `wide`, nothing is shortened, and what never changes is added."""
     now = unix_seconds(status["at"])
     head = [*_head(status, now, wide=wide)]
     sections = [
         *_faults(status.get("faults")),
-        *_objectives(status, wide=wide),
-        *_overloaded_nodes(status, wide=wide),
+        *_objectives(status, phrases, wide=wide),
+        *_overloaded_nodes(status, phrases, wide=wide),
         *_pending_pods(status, wide=wide),
         *_other_waits(status),
         *_held_evictions(status),
@@ -50,7 +47,7 @@ def render(status: _Json, *, wide: bool = False) -> list[str]:
         *_consolidation(status.get("consolidation"), now),
         *_refusals(status["refusals"], wide=wide),
         *_budgets(status["budgets"], now, wide=wide),
-        *map(_next_step, status.get("next", ())),
+        *(_advice(step, phrases.commands.get(step, "")) for step in status.get("next", ())),
         *_totals(status.get("totals") or {}, now),
     ]
     sections.sort(key=lambda section: not section.is_trouble)
@@ -81,7 +78,7 @@ def _about(subject: str | None, message: str) -> str:
 
 def _head(status: _Json, now: float, *, wide: bool) -> Iterator[Section]:
     if idle := status.get("idle"):
-        yield Section(title=idle["message"].removesuffix(idle["command"]).rstrip(), command=idle["command"])
+        yield _advice(idle["message"], idle["command"])
     yield Section(title=_state(status), notes=[wait["message"] for wait in _waits(status, "policy")])
 
     services = status["services"]
@@ -161,7 +158,7 @@ def _faults(faults: Sequence[_Json] | None) -> Iterator[Section]:
     yield Section(title="Faults of Bayplan", entries=entries, notes=advice, is_trouble=True)
 
 
-def _objectives(status: _Json, *, wide: bool) -> Iterator[Section]:
+def _objectives(status: _Json, phrases: Phrases, *, wide: bool) -> Iterator[Section]:
     if (found := status.get("objectives")) is None:
         return
     counts = {state: count for state, count in found["counts"].items() if count}
@@ -169,41 +166,42 @@ def _objectives(status: _Json, *, wide: bool) -> Iterator[Section]:
     if found["stale"]:
         title += f", as of {format_duration(found['age'])} ago"
     services = found["services"]
-    troubled = _troubled_services(status)
+    unmet = _count_unmet(status)
     waits = {wait["name"]: wait for wait in _waits(status, "objective")}
     if wide or len(services) == 1:
-        entries = [_service_in_full(service, waits.get(service["name"])) for service in services]
-    elif troubled == 1:
-        entries = [_service_in_full(services[0], waits.get(services[0]["name"])), *_service_lines(services[1:], waits)]
+        entries = [_service_in_full(service, waits.get(service["name"]), phrases) for service in services]
+    elif unmet == 1:
+        first, *others = services
+        entries = [_service_in_full(first, waits.get(first["name"]), phrases), *_service_lines(others, waits, phrases)]
     else:
-        entries = _service_lines(services, waits)
+        entries = _service_lines(services, waits, phrases)
     suspects = name_some([suspect["node"] for suspect in found["suspects"]])
     notes = [f"Suspect: {suspects}, where services miss their objectives at low load"] if suspects else []
-    yield Section(title=title, entries=entries, notes=notes, is_trouble=bool(troubled), urgent=troubled)
+    yield Section(title=title, entries=entries, notes=notes, is_trouble=bool(unmet), urgent=unmet)
 
 
-def _troubled_services(status: _Json) -> int:
+def _count_unmet(status: _Json) -> int:
     return sum(service["state"] != "met" for service in (status.get("objectives") or {}).get("services", ()))
 
 
-def _service_in_full(service: _Json, wait: _Json | None) -> Entry:
+def _service_in_full(service: _Json, wait: _Json | None, phrases: Phrases) -> Entry:
     """Return a service's row, and below it the latency, the move or what holds it up, and the advice."""
     name, state, _ = service_cells(service)
-    following = _OBJECTIVE_SENTENCE.sub("", wait["message"]) if wait else None
+    following = phrases.outlooks.get(wait["message"], wait["message"]) if wait else None
     action = service["action"]
-    if action and not action.startswith("moved "):  # the wait is about the same move
+    if name in phrases.moves and phrases.moves[name][0] != "moved":  # the wait is about the same move
         following = None
     return Entry((name, state, ""), [service["message"], action, following, (service["request"] or {}).get("message")])
 
 
-def _service_lines(services: Sequence[_Json], waits: Mapping[str, _Json]) -> list[Entry]:
+def _service_lines(services: Sequence[_Json], waits: Mapping[str, _Json], phrases: Phrases) -> list[Entry]:
     """Return one line for each service. The latencies give way if a line would not fit."""
     rows = []
     for service in services:
         request = service["request"] or {}
         # An HPA, a limit or a lack of room can make the request harmful, and only the whole advice says so.
         advice = f"a {request['cpu']} CPU request may help (see -o wide)" if request.get("cpu") else ""
-        steps = (_service_step(service, waits.get(service["name"])), advice)
+        steps = (_service_step(service, waits.get(service["name"]), phrases), advice)
         rows.append((*service_cells(service)[:2], service["worst"] or "", "; ".join(filter(None, steps))))
     if not layout.fits([row for row, service in zip(rows, services, strict=True) if service["worst"]]):
         rows = [(name, state, "", step) for name, state, _, step in rows]
@@ -213,18 +211,18 @@ def _service_lines(services: Sequence[_Json], waits: Mapping[str, _Json]) -> lis
     ]
 
 
-def _service_step(service: _Json, wait: _Json | None) -> str:
+def _service_step(service: _Json, wait: _Json | None, phrases: Phrases) -> str:
     """Return a service's countdown, or else its move without the names: `moving its neighbour`."""
     if service["state"] == "disabled":
         return ""  # its line gives the cause instead
     if wait and wait["inSeconds"] is not None:
         return f"next try in {format_duration(max(1, wait['inSeconds']))}"
-    if wait and (cron_job := _AT_CRON_JOB.search(wait["message"])):
-        return f"next try {cron_job[0]}"
-    return " ".join((service["action"] or "").split()[:-3])
+    if wait and (run := phrases.cron_runs.get(wait["message"])):
+        return f"next try at the CronJob's {run}"
+    return " ".join(phrases.moves.get(service["name"], ()))
 
 
-def _overloaded_nodes(status: _Json, *, wide: bool) -> Iterator[Section]:
+def _overloaded_nodes(status: _Json, phrases: Phrases, *, wide: bool) -> Iterator[Section]:
     load = status["load"]
     if load is None:
         yield Section(title="Overloaded nodes: unknown")
@@ -232,7 +230,7 @@ def _overloaded_nodes(status: _Json, *, wide: bool) -> Iterator[Section]:
         if wide:
             yield Section(title="Overloaded nodes: this policy measures no load; `bayplan assess` does")
     elif load["measured"]:
-        yield _measured_nodes(status, wide=wide)
+        yield _measured_nodes(status, phrases, wide=wide)
     elif status.get("starting"):
         yield Section(title="Overloaded nodes: not measured yet")
     else:
@@ -240,10 +238,12 @@ def _overloaded_nodes(status: _Json, *, wide: bool) -> Iterator[Section]:
         yield Section(title=title, is_trouble=True)
 
 
-def _measured_nodes(status: _Json, *, wide: bool) -> Section:
+def _measured_nodes(status: _Json, phrases: Phrases, *, wide: bool) -> Section:
     load = status["load"]
-    hot = load["hot"]
-    title = f"Overloaded nodes: {len(hot) or 'none'} of {load['measured']} above {format_share(load['hotAbove'])}"
+    overloaded = load["hot"]
+    title = (
+        f"Overloaded nodes: {len(overloaded) or 'none'} of {load['measured']} above {format_share(load['hotAbove'])}"
+    )
     if load["unmeasured"]:
         title += f", {load['unmeasured']} more not measured"
 
@@ -252,15 +252,15 @@ def _measured_nodes(status: _Json, *, wide: bool) -> Section:
         estimated = estimates_pressure(load["source"])
         return describe_load(scores, load["fullAt"], pressure=node.get("pressure"), estimated=estimated)
 
-    if not hot:
+    if not overloaded:
         busiest = load["busiestOther"]
         return Section(title=f"{title}; the busiest is {busiest['node']} ({describe(busiest)})")
-    most_users = None if wide or len(hot) == 1 else 1
+    most_users = None if wide or len(overloaded) == 1 else 1
     entries = []
-    for node in hot:
+    for node in overloaded:
         users = [f"{user['pod']} {describe_user(user)}" for user in node["topUsers"] or ()]
         # The node's row shows its load already.
-        waits = [_LOAD_SENTENCE.sub("", message) for message in _wait_messages(status, "node", node["node"])]
+        waits = [phrases.outlooks.get(message, message) for message in _wait_messages(status, "node", node["node"])]
         notes = [*waits, *users[:most_users]]
         entries.append(Entry((node["node"], describe(node)), notes))
     return Section(title=title, entries=entries, is_trouble=True)
@@ -337,15 +337,13 @@ def _under_way(status: _Json, now: float, *, wide: bool) -> Iterator[Section]:
 def _last_moves(status: _Json, now: float, *, wide: bool) -> Iterator[Section]:
     if not (moves := status["moves"]) or not moves["last"]:
         return
-    outcomes = ", ".join(f"{count} {_plain(outcome)}" for outcome, count in moves["outcomes"].items())
-    entries = [_move(move, now, outcome=_plain(move["outcome"]), wide=wide) for move in moves["last"]]
-    if not wide and _troubled_services(status) > 1:  # a line for each move too, so that all three fit
+    outcomes = ", ".join(f"{count} {_OUTCOMES.get(outcome, outcome)}" for outcome, count in moves["outcomes"].items())
+    entries = [
+        _move(move, now, outcome=_OUTCOMES.get(move["outcome"], move["outcome"]), wide=wide) for move in moves["last"]
+    ]
+    if not wide and _count_unmet(status) > 1:  # a line for each move too, so that all three fit
         entries = [Entry(entry.cells) for entry in entries]
     yield Section(title=f"Last moves: {outcomes} in the past {_age(moves['since'], now)}", entries=entries)
-
-
-def _plain(outcome: str) -> str:
-    return _OUTCOMES.get(outcome, outcome)
 
 
 def _move(move: _Json, now: float, *, outcome: str, wide: bool) -> Entry:
@@ -440,9 +438,9 @@ def _left(budget: _Json, now: float) -> str:
     return f"{budget['left']} left" + (", only for urgent moves" if 0 < budget["left"] <= budget.get("kept", 0) else "")
 
 
-def _next_step(step: str) -> Section:
-    sentence, helm, arguments = step.partition("helm upgrade ")
-    return Section(title=sentence.rstrip(), command=helm + arguments)
+def _advice(text: str, command: str) -> Section:
+    """Give the command at the end of some advice a line of its own."""
+    return Section(title=text.removesuffix(command).rstrip(), command=command)
 
 
 def _totals(totals: _Json, now: float) -> Iterator[Section]:

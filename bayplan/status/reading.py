@@ -12,25 +12,21 @@ from typing import Final
 
 import click
 
-from bayplan.cluster.faults import FaultSearch, find_faults
 from bayplan.cluster.held_evictions import HELD_EVICTIONS, read_holds
 from bayplan.cluster.installations import has_leader
-from bayplan.doctor.idle import find_idle, next_steps
-from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
-from bayplan.doctor.reach import STILL_OBSERVING
-from bayplan.doctor.state import why_starting
-from bayplan.explain.live_inputs import Json, LiveInputs
-from bayplan.explain.load import (
+from bayplan.cluster.live_sources import Json, LiveSources
+from bayplan.cluster.load import (
     LoadUnreadableError,
-    full_shares,
-    measured_pressure,
-    measured_scores,
-    newest_pressure,
-    newest_scores,
     reported_users,
 )
-from bayplan.policy.powers import powers_of
-from bayplan.report.period import period_in
+from bayplan.cluster.overloaded_nodes import brief_cause, read_overloaded_nodes, require_cluster
+from bayplan.cluster.period import period_in
+from bayplan.installation.faults import FaultSearch, find_faults
+from bayplan.installation.idle import find_idle, next_steps, why_starting
+from bayplan.installation.reach import STILL_OBSERVING
+from bayplan.installation.reader import DESCHEDULER, InstallationReader, InstalledContainer
+from bayplan.objectives.autoscalers import hpa_finder
+from bayplan.powers import powers_of
 from bayplan.status.granted import (
     admitted_lists,
     enrolled_namespaces,
@@ -39,32 +35,30 @@ from bayplan.status.granted import (
     steered_namespaces,
 )
 from bayplan.status.moves import describe_moves, describe_plan
+from bayplan.status.phrases import Phrases
 from descheduler.plans.store import PlanStore
 from descheduler.records.store import RecordStore, RecordsUnreadable
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import describe_budgets, describe_rule_budgets
-from policies.buoyancy.saturation import above
 from policies.drains.eligibility import find_drain_halt
 from policies.eviction.checks.limits import urgent_part
 from policies.explain.situation import Situation
 from policies.explain.waiting import MOST_SUBJECTS, list_cluster_waits
 from policies.model.policy import Policy
-from policies.scope import left_out_nodes
-from policies.values.cluster import Cluster
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import EvictionRecord
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.status import STALE, State
 from sources.kube import leases, listing
-from sources.kube.api import ApiError, StatusError, Unauthorized
+from sources.kube.api import ApiError, Unauthorized
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import MalformedObject, rfc3339, unix_seconds_or_none
 from sources.kube.extender_proxy import get_page
-from sources.kube.related import ObjectQuery, RelatedObjects
+from sources.kube.related import RelatedObjects
 from sources.kube.report.objective_limits import decode_tolerances, describe_lack_of_room
 from sources.kube.report.waiting import decode_reported
 
@@ -73,7 +67,6 @@ _NOT_RUNNING: Final = "not-running"
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
 _MOST_UNBOUND: Final = 500  # more than get a line, since the new pods of a rollout get none
 _FIRST_CYCLE: Final = 120.0  # seconds after installing, in which the lack of a report is no fault
-_DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
 
 
 class StatusReader:
@@ -83,9 +76,11 @@ class StatusReader:
         self._namespace = namespace
         self._pool = pool
         self._installation = InstallationReader(api, namespace, get_page=partial(get_page, api))
-        self._inputs = LiveInputs(api, pool, namespace=namespace, policy=None)
+        self._sources = LiveSources(api, pool, namespace=namespace, policy=None)
         self._objects = RelatedObjects(api, pool)
+        self._find_hpa = hpa_finder(api)
         self._missing: dict[str, str] = {}
+        self.phrases = Phrases()
 
     def read(self) -> Json | None:
         """Return the status, or None if Bayplan is not installed in the namespace.
@@ -111,7 +106,7 @@ class StatusReader:
         if restricted and policy and policy.acts and state["state"] in {State.ACTING, State.RESTING}:
             state |= {"state": State.NO_RIGHT_TO_EVICT, "cause": STILL_OBSERVING}  # the descheduler cannot read it
         single = policy and services and installation.makes_single_runs
-        left_out = self._inputs.loaded.left_out_of_single_runs if single else ""
+        left_out = self._sources.loaded.left_out_of_single_runs if single else ""
         admission_policy = {"onlyUndoing": restricted, "fence": policy and admitted_lists(installation, policy)}
         period = period_in(stored or {}, now=now)
         idle = find_idle(installation)
@@ -127,11 +122,11 @@ class StatusReader:
             **state,
             "waiting": waiting,
             "idle": idle,
-            "next": [] if idle else [*next_steps(installation)],
+            "next": [] if idle else self._next_steps(),
             "totals": period and period.as_json(detailed=False),
             "services": services,
             "leftOut": left_out or None,
-            "judgedBy": policy and self._inputs.chosen.as_json(),
+            "judgedBy": policy and self._sources.chosen.as_json(),
             "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | admission_policy,
             "load": load,
             "objectives": self._objectives(stored or {}, policy, records or (), now=now),
@@ -146,26 +141,26 @@ class StatusReader:
         faults = _describe_faults(self._part("failing tasks", searching.result))
         return status | faults | {"missing": self._missing}
 
-    def read_load(self) -> Json | None:
-        """Return only the status' `load`, without top users, or None if it cannot be read."""
-        return self._part("hot nodes", lambda: self._hot_nodes(self._policy()))
-
     def _part[Part](self, name: str, read: Callable[[], Part]) -> Part | None:
         try:
             return read()
         except Unauthorized:
             raise
         except (ApiError, MalformedObject, RecordsUnreadable, LoadUnreadableError) as error:
-            self._missing[name] = _brief(str(error))
+            self._missing[name] = brief_cause(str(error))
         except click.ClickException as error:  # about the policy
-            self._missing[name] = _brief(self._inputs.missing.get(name, error.message.partition("\n")[0]))
+            self._missing[name] = brief_cause(self._sources.missing.get(name, error.message.partition("\n")[0]))
         return None
+
+    def _next_steps(self) -> list[str]:
+        self.phrases.commands = dict(next_steps(self._installation))
+        return [*self.phrases.commands]
 
     def _report(self) -> Json:
         return dict(self._installation.find(reports_path(self._namespace, reporter.NAME)) or {})
 
     def _policy(self) -> Policy:
-        return self._inputs.loaded.policy
+        return self._sources.loaded.policy
 
     def _records(self) -> tuple[EvictionRecord, ...]:
         api = self._installation.api
@@ -185,7 +180,7 @@ class StatusReader:
     ) -> Situation:
         """Gather what decides the next steps. `state` is the one that applies now, which the report may not show."""
         now = self._installation.clock.now()
-        chosen = self._inputs.chosen
+        chosen = self._sources.chosen
         reported = decode_reported(report.get("status") or {}, now=now)
         return Situation(
             now=now,
@@ -204,6 +199,9 @@ class StatusReader:
         rows = [] if load is None else [*load["hot"], *filter(None, [load["busiestOther"]])]
         loads = {row["node"]: row["scores"] for row in rows[:MOST_SUBJECTS]}
         waits = list_cluster_waits(situation, loads=loads, pods=pods)
+        for wait in waits:
+            self.phrases.outlooks[wait.message] = wait.message.removeprefix(wait.lead)
+            self.phrases.cron_runs[wait.message] = wait.cron_run
         return [wait.as_json() for wait in waits]
 
     def _objectives(
@@ -214,9 +212,10 @@ class StatusReader:
         if lack := describe_lack_of_room(report):
             self._missing["some services"] = lack
         describer = ServiceDescriber(known, now=now)
-        describer.add_requests((report.get("status") or {}).get("lastRun") or {}, self._inputs.find_hpa)
+        describer.add_requests((report.get("status") or {}).get("lastRun") or {}, self._find_hpa)
         if policy is not None:
             describer.add_actions(policy, records)
+        self.phrases.moves = describer.moves
         return describer.overview() | {"services": [*describer.services()]}
 
     def _unbound_pods(self) -> list[Pod]:
@@ -230,7 +229,7 @@ class StatusReader:
         settings = None if policy is None else policy.drains
         found, trouble = read_holds(self._installation.api, self._namespace, settings, halted=halted)
         if trouble is not None:
-            self._missing[HELD_EVICTIONS] = _brief(trouble)
+            self._missing[HELD_EVICTIONS] = brief_cause(trouble)
         return found
 
     def _powers(self, policy: Policy, *, paused: bool) -> Json:
@@ -281,73 +280,27 @@ class StatusReader:
         installation = self._installation
         if report != {}:
             return why_starting(installation, report or {}) if state == State.BLIND else None
-        workloads = (container.workload for container in installation.containers if container.service == DESCHEDULER)
+        workloads = (container.workload for container in installation.containers_of(DESCHEDULER))
         created = (unix_seconds_or_none(workload["metadata"].get("creationTimestamp")) for workload in workloads)
         is_new = any(at and installation.clock.now() - at < _FIRST_CYCLE for at in created)
         return "has just been installed, and has not finished a cycle yet" if is_new else None
 
     def _load(self, policy: Policy, report: Json) -> Json:
-        load = self._hot_nodes(policy)
+        load = read_overloaded_nodes(self._sources, self._objects)
         first = load["hot"][:_NODES_WITH_USERS]
         self._part("top users", lambda: self._add_users(first, policy))
         self._add_reported_users(first, policy, report)
         return load
 
-    def _hot_nodes(self, policy: Policy) -> Json:
-        """Return the nodes that are too loaded for new pods, the hottest first, and the busiest of the others."""
-        limit = 1 - policy.buoyancy.filter_below
-        scores = self._node_scores(policy) if policy.signals.resources else {}
-        rows: list[Json] = [
-            {
-                "node": node,
-                "scores": own,
-                "pressure": pressure,
-                "resource": max(own, key=own.__getitem__),
-                "topUsers": None,
-            }
-            for node, (own, pressure) in sorted(scores.items())
-            if own
-        ]
-        rows.sort(key=lambda row: -row["scores"][row["resource"]])
-        hot = [row for row in rows if above(row["scores"][row["resource"]], limit)]
-        return {
-            "source": policy.signals.source if policy.signals.resources else None,
-            "hotAbove": limit,
-            "fullAt": full_shares(policy),
-            "measured": len(rows),
-            "unmeasured": len(scores) - len(rows),
-            "hot": hot,
-            "busiestOther": next(iter(rows[len(hot) :]), None),
-        }
-
-    def _node_scores(self, policy: Policy) -> Mapping[str, tuple[dict[str, float], dict[str, float]]]:
-        """Ask the services for scores and pressure, or else the source of signals, which needs other rights."""
-        if page := self._inputs.placement(None):
-            return {
-                row["node"]: (measured_scores(row), measured_pressure(row))
-                for row in page["nodes"]
-                if not row.get("leftOut")
-            }
-        try:
-            self._objects.read([ObjectQuery(listing.NODES)])
-            cluster = self._cluster()
-            found = self._inputs.load.saturation(cluster.nodes, at=cluster.now)
-        except (LoadUnreadableError, StatusError) as error:
-            causes = self._inputs.missing["node scores" if policy.steers_by_webhook else "node verdicts"], str(error)
-            raise LoadUnreadableError(", and ".join(map(_brief, causes))) from error
-        scores = newest_scores(found)
-        left_out = left_out_nodes(cluster.nodes, policy, measured={node for node, own in scores.items() if own})
-        return {node: (own, newest_pressure(found, node)) for node, own in scores.items() if node not in left_out}
-
     def _add_users(self, rows: Sequence[Json], policy: Policy) -> None:
         self._objects.read_nodes([row["node"] for row in rows])
         for row in rows:
-            cluster = self._cluster("pods")
+            cluster = require_cluster(self._objects, "pods")
             resource = row["resource"]
             if resource in policy.signals.resources and policy.signals.measure_pods(resource):
                 pods = [pod for pod in cluster.pods.values() if pod.node == row["node"] and not pod.ended]
                 nodes = {name: node for name, node in cluster.nodes.items() if name == row["node"]}
-                use = self._inputs.load.pod_use(pods, nodes, resource, at=cluster.now) if pods else {}
+                use = self._sources.load.pod_use(pods, nodes, resource, at=cluster.now) if pods else {}
                 row["topUsers"] = top_users(pods, use, resource, shares=in_shares(policy, resource))
 
     def _add_reported_users(self, rows: Sequence[Json], policy: Policy, report: Json) -> None:
@@ -360,12 +313,6 @@ class StatusReader:
             row["topUsers"] = users or row["topUsers"]
         if all(row["topUsers"] for row in rows):
             self._missing.pop("top users", None)
-
-    def _cluster(self, needed: str = "nodes") -> Cluster:
-        cluster = self._objects.cluster()
-        if needed in cluster.unreadable:
-            raise LoadUnreadableError(cluster.unreadable[needed])
-        return cluster
 
 
 def _describe_faults(search: FaultSearch | None) -> Json:
@@ -384,12 +331,6 @@ def _last_run(run: Json) -> Json:
     known = run if "candidates" in run else {**run, **_counts_in(str(run.get("summary")))}
     keys = ("at", "mode", "policyHash", "summary", "candidates", "evictable", "troubles")
     return {key: known.get(key) for key in keys}
-
-
-def _brief(cause: str) -> str:
-    """Reduce the API server's long refusal to the right that is lacking."""
-    denied = _DENIED.search(cause)
-    return f"you may not {denied[1]} {denied[2]}" if denied else cause
 
 
 def _services(containers: Sequence[InstalledContainer]) -> list[Json]:

@@ -10,12 +10,12 @@ from threading import Event
 
 import click
 
+from bayplan.cluster.policy_choice import given_policy
 from bayplan.examples import examples
 from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
 from bayplan.interrupts import interruptible, stop_on_signals
+from bayplan.logs import LogFormat, LogLevel, set_up_logging
 from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting, whole_option
-from bayplan.policy.choice import given_policy
-from bayplan.services.logs import LogFormat, LogLevel, set_up_logging
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows

@@ -318,8 +318,8 @@ def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> Non
 
 
 def _hold_text(hold: EvictionHold, outcome: TrialOutcome) -> str:
-    gap = f"; no Ready pod for {format_duration(hold.gap)}" if hold.gap else ""
-    return f"{format_elapsed(outcome.elapsed(hold.requested_at))} {hold} on {hold.node}: {hold.message}{gap}"
+    downtime = f"; no Ready pod for {format_duration(hold.gap)}" if hold.gap else ""
+    return f"{format_elapsed(outcome.elapsed(hold.requested_at))} {hold} on {hold.node}: {hold.message}{downtime}"
 
 
 def _plan_text(plan: Plan, outcome: TrialOutcome) -> str:

@@ -11,13 +11,14 @@ from typing import Final
 
 import click
 
-from bayplan.cluster.access import check_destination, cluster_connection
+from bayplan.cluster.access import cluster_connection
+from bayplan.cluster.live_sources import LiveSources
 from bayplan.examples import examples
 from bayplan.exits import Exit, require_listed
-from bayplan.explain.live_inputs import LiveInputs
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.options import (
     POLICY_NAME,
+    check_destination,
     duration,
     kubeconfig_option,
     namespace_option,
@@ -117,7 +118,7 @@ def _warn(message: str) -> None:
 
 
 def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path | None) -> SignalSampler:
-    inputs = LiveInputs(api, stack.enter_context(ThreadPoolExecutor(1)), namespace=namespace, policy=policy)
+    inputs = LiveSources(api, stack.enter_context(ThreadPoolExecutor(1)), namespace=namespace, policy=policy)
     inputs.chosen.announce()
     if inputs.loaded.policy.signals.source == "kubelet":
         raise click.UsageError(

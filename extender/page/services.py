@@ -29,6 +29,7 @@ class ServiceDescriber:
     def __init__(self, known: Tolerances, *, now: float) -> None:
         self._known = known
         self._now = now
+        self.moves: dict[str, tuple[str, str]] = {}  # the verb and the object of each action
         self._actions: dict[str, str] = {}
         self._requests: dict[str, Json] = {}
 
@@ -45,6 +46,7 @@ class ServiceDescriber:
             if verb := self._verb(record):
                 name = service_in(self._known.services, record.reason if record.sufferers else str(record.workload))
                 whom = "its neighbour" if record.sufferers else "its pod"
+                self.moves[name] = verb, whom
                 self._actions[name] = f"{verb} {whom} {record.namespace}/{record.pod} off {record.node}"
 
     def _verb(self, record: EvictionRecord) -> str | None:

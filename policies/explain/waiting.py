@@ -76,12 +76,17 @@ _TIMED_BLOCKS: Final = {
 
 
 class _Wait(NamedTuple):
-    """One line. `in_seconds` is the time that the message states, if it states one."""
+    """One line. `in_seconds` or `cron_run` is the time that the message states, if it states one.
+
+    `lead` is the start of the message, if that only names the trouble.
+    """
 
     kind: str
     name: str
     message: str
     in_seconds: float | None = None
+    cron_run: str = ""
+    lead: str = ""
 
     def as_json(self) -> dict[str, Any]:
         """Return the entry of the list `waiting`."""
@@ -94,6 +99,7 @@ class _Next(NamedTuple):
 
     sentence: str
     in_seconds: float | None = None
+    cron_run: str = ""
 
 
 _AWAITS_POLICY: Final = _Next("What happens next depends on the new policy, which has not taken effect yet.")
@@ -151,7 +157,7 @@ def _pending(pods: Iterable[Pod]) -> list[Pod]:
 def _line(kind: str, name: str, trouble: str, following: _Next) -> _Wait:
     text = f"{trouble}. {following.sentence}"
     message = shorten(text, _LONGEST_LINE + len(name) * text.count(name))
-    return _Wait(kind, name, message, following.in_seconds)
+    return _Wait(kind, name, message, following.in_seconds, following.cron_run, lead=f"{trouble}. ")
 
 
 def _roughly(seconds: float) -> str:
@@ -305,9 +311,8 @@ def _block_order(block: BlockedMove) -> tuple[bool, bool, RefusalDuration, float
 def _retry(situation: Situation, what: str, seconds: float) -> _Next:
     if situation.reported.interval is not None:
         return _Next(f"{what} {_in_about(seconds)}.", seconds)
-    if not seconds:
-        return _Next(f"{what} at the CronJob's next run.")
-    return _Next(f"{what} at the CronJob's first run after another {_roughly(max(seconds, _MINUTE))}.")
+    run = f"first run after another {_roughly(max(seconds, _MINUTE))}" if seconds else "next run"
+    return _Next(f"{what} at the CronJob's {run}.", cron_run=run)
 
 
 def _until_cycle(situation: Situation, due: float) -> float:
@@ -419,14 +424,14 @@ def _timed_line(
     due = overload.since + wait
     if due + policy.signals.step > reported.cycle_at:
         trouble = f"{node} has been overloaded for {_roughly(situation.now - overload.since)}"
-        return _line("node", node, trouble, _countdown(situation, due=due, allowed_at=allowed_at))
+        return _line("node", node, trouble, _countdown(situation, due=due, allowed_at=allowed_at))._replace(lead="")
     if following := _just_left(situation, records, wait):
         return _line("node", node, trouble, following)
     # The descheduler looks back only a little further than the wait, so the overload may be much older.
     lasted = reported.cycle_at - overload.since
     trouble = f"{node} has been overloaded for at least {format_duration(lasted // _MINUTE * _MINUTE or lasted)}"
     unmoved = _Next(f"The last cycle moved no pod off it. Run `bayplan explain node {node}`.")
-    return _line("node", node, trouble, unmoved)
+    return _line("node", node, trouble, unmoved)._replace(lead="")
 
 
 def _just_left(situation: Situation, records: Sequence[EvictionRecord], wait: float) -> _Next | None:
@@ -513,7 +518,9 @@ def _objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[_Wa
         why, retry = _next_try(situation, name, own_blocks, free_at)
         observing = _halt(situation) or _Next("")
         line = _line("objective", name, trouble, _Next(f"{observing.sentence} {why}"))
-        yield line._replace(message=f"{line.message} {retry.sentence}", in_seconds=retry.in_seconds)
+        yield line._replace(
+            message=f"{line.message} {retry.sentence}", in_seconds=retry.in_seconds, cron_run=retry.cron_run
+        )
 
 
 def _next_try(

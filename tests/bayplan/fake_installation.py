@@ -5,7 +5,7 @@ import json
 import yaml
 
 from bayplan.doctor.command import CHECKS, diagnose
-from bayplan.doctor.installation import InstallationReader
+from bayplan.installation.reader import InstallationReader
 from controlplane.objects import collection
 from policies.model.loading import load
 from policies.model.removed import describe_removed_preset

@@ -1,6 +1,6 @@
 """A fake installation that Helm made."""
 
-from bayplan.doctor.installation import InstallationReader
+from bayplan.installation.reader import InstallationReader
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW

@@ -16,6 +16,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from bayplan.interrupts import stop_on_signals
+from bayplan.logs import JsonLines, LogFormat, LogLevel, TextLines, set_up_logging
 from bayplan.options import (
     ProcessSettings,
     common_options,
@@ -24,7 +25,6 @@ from bayplan.options import (
     output_option,
     port_option,
 )
-from bayplan.services.logs import JsonLines, LogFormat, LogLevel, TextLines, set_up_logging
 from bayplan.tables import console
 
 SEEN: list[tuple[ProcessSettings, int]] = []

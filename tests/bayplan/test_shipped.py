@@ -20,7 +20,6 @@ FILE = re.compile(r"(?<![\w/.-])((?:docs|deploy(?!/bayplan))/(?:[\w/.-]*[\w/])?)
 NEEDS_SOURCE = re.compile(rf"\b(?:a|the|its|your|Bayplan's) checkout\b|(?:`|^\s*)make (?:{TARGETS})(?:`|$| [A-Z]+=|  )")
 LEADS_TO_SOURCE = re.compile(r"git clone|docs/install\.md#")
 FINDS_THE_SOURCE = "bayplan/assess/images.py"  # adds the folder or the URL that the command was installed from
-WRITES_THE_REPOSITORY = ("bayplan/chart_schema.py",)  # run by `make docs` only
 MESSAGE = "see docs/install.md#choose-a-layout."
 
 
@@ -110,7 +109,7 @@ def messages():
         path for folder in IN_WHEEL["only-include"] if folder != "docs" for path in ROOT.glob(f"{folder}/**/*.py")
     ):
         name, source = str(path.relative_to(ROOT)), path.read_text()
-        if name not in WRITES_THE_REPOSITORY and re.search("docs/|deploy/|checkout|make |pipx", source):
+        if re.search("docs/|deploy/|checkout|make |pipx", source):
             found += [(name, text) for text in strings_in(source.partition('\nif __name__ == "__main__":')[0])]
     for path in ROOT.glob("deploy/chart/templates/*"):
         without_comments = re.sub(r"(?s)\{\{-? */\*.*?\*/ *-?\}\}", "", path.read_text())

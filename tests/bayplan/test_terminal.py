@@ -18,7 +18,7 @@ from rich.text import Text
 
 from bayplan import terminal
 from bayplan.cli import main
-from bayplan.services.logs import JsonLines, TextLines
+from bayplan.logs import JsonLines, TextLines
 from bayplan.tables import console
 from sources.output_files import write_whole
 from tests.sources.kube.connections import kubeconfig

@@ -4,7 +4,7 @@ import logging
 
 import pytest
 
-from bayplan.services.logs import JsonLines, TextLines
+from bayplan.logs import JsonLines, TextLines
 from controlplane.incidents.collecting import collecting
 from controlplane.incidents.log_lines import incidents_in
 from controlplane.incidents.pod_logs import following_pod_logs

@@ -3,7 +3,7 @@
 import re
 import tomllib
 
-from bayplan import chart_schema
+from manual import chart_schema
 from policies.model.presets import preset_names
 from tests.manifests import DEPLOY, documents
 

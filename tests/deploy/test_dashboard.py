@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 import requests
 
-from bayplan.report.period import period_in
+from bayplan.cluster.period import period_in
 from descheduler.reporting.metrics import Metrics
 from extender.caches import CompiledPolicy, decode_report
 from extender.gauges import Gauges

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bayplan.assess.mobility import find_mobility
+from bayplan.assess.mobility import PodVerdicts
 from descheduler.plans.problem.builder import build
 from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.plan import check
@@ -168,11 +168,14 @@ def test_reservation_weighs_what_kube_scheduler_would(kind, wish):
 
 def test_assess_counts_only_holds_that_last():
     def holds(*pods):
-        mobility, _ = find_mobility(
+        verdicts = PodVerdicts(
             make_cluster([make_node("n1")], pods, [make_workload(wanted=len(pods))]),
             Policy.model_validate(SETTINGS | {"eviction": {"minReadyReplicas": 2}}),
+            namespace="bayplan-system",
+            enrolled=True,
+            served=None,
         )
-        return [hold.rail for hold in mobility.holds]
+        return [hold.rail for hold in verdicts.count().holds]
 
     ready = make_replicas(nodes=["n1", "n1"])
     starting = make_pod("web-2", ready=False, created_at=NOW - 20)

@@ -7,7 +7,7 @@ from contextlib import nullcontext
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.explain.inputs import LiveInputs
+from bayplan.cluster.live_sources import LiveSources
 from simulator.kube.writes import NAMESPACES
 from simulator.prometheus import SimulatedPrometheus
 from sources.kube.api import ApiResponse, Forbidden, NotFound
@@ -52,7 +52,7 @@ class OperatedShop(SteeredSite):
             lambda *_, **__: AdminPage(200, json.dumps(process.describe_nodes()).encode()),
         )
         prometheus = SimulatedPrometheus(self.policy.current.policy, self.cluster.scraper)
-        monkeypatch.setattr(LiveInputs, "prometheus", lambda _: prometheus)
+        monkeypatch.setattr(LiveSources, "prometheus", lambda _: prometheus)
         monkeypatch.setattr("sources.signals.prometheus.narrowing.narrow", lambda query, *_: query)
         for module in _COMMANDS:
             monkeypatch.setattr(f"bayplan.{module}.cluster_connection", lambda _: nullcontext(self))

@@ -67,6 +67,7 @@ def test_missing_paths_are_found():
 def test_layers_in_the_tour_are_those_that_are_checked():
     assert layers_told_in(TOUR) == [
         layers_checked_by("one direction: bayplan, simulator, services, sources, policies"),
+        layers_checked_by("commands do not import each other"),
         layers_checked_by("layers inside policies"),
         layers_checked_by("layers inside the descheduler"),
     ]

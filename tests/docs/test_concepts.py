@@ -2,7 +2,7 @@
 
 import json
 
-from bayplan.policy.powers import powers_of
+from bayplan.powers import powers_of
 from policies.model.loading import load, load_preset
 from tests.concepts_page import table
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.report import render_report
-from bayplan.report.period import period_in
+from bayplan.cluster.period import period_in
 from bayplan.report.printing import report_html
 from demo.example_shop import assess_shop
 from launching.browser import chromium

@@ -13,8 +13,8 @@ import pytest
 import yaml
 
 from bayplan.assess.assessment import assess_cluster
-from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.policy_text import write_policy_text
+from bayplan.gathering.inputs import AssessInputs
 from controlplane.processes import RunSandbox
 from controlplane.programs.prometheus import PrometheusProcess
 from policies.model.loading import load

@@ -9,8 +9,8 @@ from functools import partial
 import pytest
 import yaml
 
-from bayplan.doctor.idle import find_idle
-from bayplan.doctor.installation import InstallationReader
+from bayplan.installation.idle import find_idle
+from bayplan.installation.reader import InstallationReader
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.single_runs import describe_left_out
 from simulator.kube.objects import merged

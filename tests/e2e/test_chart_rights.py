@@ -2,7 +2,7 @@
 
 import pytest
 
-from bayplan.policy.powers import eviction_namespaces
+from bayplan.powers import eviction_namespaces
 from tests.e2e.charts import installed_policy, render
 from tests.rights_page import HOOKS, documented, granted
 

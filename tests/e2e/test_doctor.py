@@ -16,7 +16,7 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.doctor.command import CHECKS
-from bayplan.doctor.installation import REAPPLY
+from bayplan.installation.reader import REAPPLY
 from controlplane import configs, objects
 from controlplane.cluster import CRDS, ControlPlane
 from controlplane.exporter import Exporter

@@ -8,8 +8,8 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.doctor.scheduler import parse_configuration
 from bayplan.exits import Exit
+from bayplan.installation.scheduler_config import parse_configuration
 from controlplane import configs, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape

@@ -13,7 +13,7 @@ import pytest
 import yaml
 from playwright.sync_api import expect
 
-from bayplan.explain.load import describe_load, full_shares
+from bayplan.cluster.load import describe_load
 from extender.caches import CompiledPolicy, ReportStatus, decode_report
 from extender.page.document import render_document
 from extender.page.services import ServiceDescriber
@@ -146,7 +146,7 @@ def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
         for name, scores in (measured | {"new": {"cpu": 0.3}}).items():
-            label = f"{name}, {describe_load(scores, full_shares(policy))}{', overloaded' * (name == 'full')}"
+            label = f"{name}, {describe_load(scores, policy.signals.full_shares())}{', overloaded' * (name == 'full')}"
             expect(tile(page, name)).to_have_attribute("title", label)
         expect(tile(page, "idle")).to_contain_text(re.compile(r"6\.5% cpu.*3\.8% memory"))
         expect(tile(page, "full")).to_have_class("heat-0")

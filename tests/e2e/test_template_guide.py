@@ -3,8 +3,8 @@
 import pytest
 
 from bayplan.cluster.access import cluster_connection
-from bayplan.doctor.installation import InstallationReader
-from bayplan.doctor.reach import check_reach
+from bayplan.doctor.permissions.reach import check_reach
+from bayplan.installation.reader import InstallationReader
 from controlplane.api import ApiRefusedError
 from controlplane.waiting import wait_until
 from policies.values.steering import CONFIGURATION

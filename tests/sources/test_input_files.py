@@ -4,8 +4,8 @@ import gzip
 
 import pytest
 
-from bayplan.doctor.findings import CannotCheckError
-from bayplan.doctor.scheduler import parse_configuration
+from bayplan.findings import CannotCheckError
+from bayplan.installation.scheduler_config import parse_configuration
 from policies.model.presets import preset_text
 from policies.values.cluster import Cluster
 from simulator.traces.files import encode_trace, generate_trace, read_trace

@@ -8,7 +8,7 @@ from typing import Any, Final
 import numpy as np
 
 from bayplan.assess.assessment import Assessment, assess_cluster
-from bayplan.assess.inputs import AssessInputs
+from bayplan.gathering.inputs import AssessInputs
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU
 from policies.values.signals import Floats

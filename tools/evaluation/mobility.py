@@ -15,8 +15,8 @@ import click
 import yaml
 
 from bayplan.assess.drains import with_missing_nodes
-from bayplan.assess.inputs import read_saved
 from bayplan.assess.mobility import PodVerdicts
+from bayplan.gathering.inputs import read_saved
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.eviction.checks import pod as pod_checks
 from policies.eviction.checks.cluster import READABLE

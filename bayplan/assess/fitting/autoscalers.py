@@ -1,18 +1,18 @@
-"""Runs `doctor`'s checks of autoscalers before anything is installed."""
+"""Inspects the autoscalers as `doctor` does, before anything is installed."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import NoReturn
 
-from bayplan.assess.inputs import AssessInputs
-from bayplan.assess.surroundings import UNREADABLE
-from bayplan.doctor import karpenter
-from bayplan.doctor.autoscalers.advice import OwnDrains
-from bayplan.doctor.autoscalers.cluster_autoscaler import inspect_cluster_autoscaler
-from bayplan.doctor.autoscalers.node_pools import inspect_node_pools
-from bayplan.doctor.findings import Finding
-from bayplan.doctor.installation import InstallationReader
+from bayplan.autoscalers import karpenter_versions
+from bayplan.autoscalers.advice import OwnDrains
+from bayplan.autoscalers.cluster_autoscaler import inspect_cluster_autoscaler
+from bayplan.autoscalers.node_pools import inspect_node_pools
+from bayplan.findings import Finding
+from bayplan.gathering.inputs import AssessInputs
+from bayplan.gathering.surroundings import UNREADABLE
+from bayplan.installation.reader import InstallationReader
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
@@ -65,8 +65,8 @@ def advise_on_autoscalers(inputs: AssessInputs, api: KubeApi, preset: Policy) ->
     drains = []
     steering = []
     with suppress(*UNREADABLE):
-        drains = [f"drains are turned off: {finding.seen}" for finding in karpenter.check_for_drains(planned)]
-        steering = [f"{finding.seen}: {finding.fix}" for finding in karpenter.check_for_steering(planned)]
+        drains = [f"drains are turned off: {finding.seen}" for finding in karpenter_versions.check_for_drains(planned)]
+        steering = [f"{finding.seen}: {finding.fix}" for finding in karpenter_versions.check_for_steering(planned)]
     return AutoscalerAdvice(settings=[*dict.fromkeys(settings)], against_drains=drains, against_steering=steering)
 
 

@@ -8,7 +8,7 @@ from typing import Final
 
 from bayplan.assess.fitting.hosts import Hosts, find_hosts
 from bayplan.assess.fitting.pod_flags import Flags, read_flags
-from bayplan.assess.surroundings import UNREADABLE
+from bayplan.gathering.surroundings import UNREADABLE
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi

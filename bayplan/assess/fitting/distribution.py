@@ -6,10 +6,9 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 
 from bayplan.assess.fitting.chart_value import ChartValue
-from bayplan.assess.inputs import AssessInputs
-from bayplan.assess.surroundings import UNREADABLE
-from bayplan.cluster.providers import find_provider
-from bayplan.doctor.versions import SUPPORTED
+from bayplan.cluster.providers import SUPPORTED, find_provider
+from bayplan.gathering.inputs import AssessInputs
+from bayplan.gathering.surroundings import UNREADABLE
 from policies.values.cluster import Cluster
 from sources.kube.api import KubeApi
 

@@ -8,7 +8,7 @@ from typing import Final
 from bayplan.assess.fitting.chart_value import ChartValue
 from bayplan.assess.fitting.control_plane import ControlPlane, find_control_plane
 from bayplan.assess.fitting.distribution import is_openshift, is_talos, minor_of
-from bayplan.assess.fitting.own_namespace import namespace_labels
+from bayplan.gathering.own_namespace import namespace_labels
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.scope import is_fargate
 from policies.values.cluster import Cluster
@@ -55,7 +55,7 @@ class Platform:
         return None if part is None else self.refused.get(part) or self.discouraged.get(part)
 
 
-def find_platform(api: KubeApi, cluster: Cluster, version: str, *, namespace: str = DEFAULT_NAMESPACE) -> Platform:
+def find_platform(api: KubeApi, cluster: Cluster, version: str, *, namespace: str) -> Platform:
     """Recognise a platform by its nodes and its control plane. `namespace` is where Bayplan would be installed."""
     platform = _by_nodes(api, cluster, version)
     control_plane = find_control_plane(api, cluster, version)

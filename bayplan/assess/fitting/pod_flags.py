@@ -31,7 +31,7 @@ def is_hidden(text: str) -> bool:
     return bool(REDACTED.search(text)) or "$" in text
 
 
-def read_flags(pod: Raw, program: str, *, switches: Collection[str] = ()) -> Flags:
+def read_flags(pod: Raw, program: str, *, switches: Collection[str]) -> Flags:
     """Return the flags of a program in a pod. `switches` are the flags that take no separate value."""
     containers = mappings_at(pod, "spec", "containers")
     named = [container for container in containers if text_at(container, "name") == program]

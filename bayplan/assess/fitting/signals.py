@@ -12,11 +12,10 @@ from bayplan.assess.fitting.distribution import (
     find_kubelet_certificates,
     is_openshift,
 )
-from bayplan.assess.fitting.prometheus_access import Access, check_access
 from bayplan.assess.fitting.series import Needed, describe_missing, find_missing
-from bayplan.assess.inputs import AssessInputs
-from bayplan.assess.surroundings import NODE_METRICS, UNREADABLE
-from bayplan.options import DEFAULT_NAMESPACE
+from bayplan.gathering.inputs import AssessInputs
+from bayplan.gathering.prometheus_access import Access, check_access
+from bayplan.gathering.surroundings import NODE_METRICS, UNREADABLE
 from policies.model.kubelet import MAX_NODES
 from policies.model.policy import Policy
 from policies.model.signals import Prometheus
@@ -72,9 +71,7 @@ class SignalsChoice:
         return self.reads_kubelets and self.certificates.signed is False
 
 
-def choose_signals(
-    inputs: AssessInputs, api: KubeApi, preset: Policy, *, namespace: str = DEFAULT_NAMESPACE
-) -> SignalsChoice:
+def choose_signals(inputs: AssessInputs, api: KubeApi, preset: Policy, *, namespace: str) -> SignalsChoice:
     """Choose the Prometheus that was read, if it measures pods and Bayplan's pods in `namespace` can reach it.
 
     Otherwise metrics-server or the kubelets give the load, and a Prometheus is kept for objectives.

@@ -1,4 +1,4 @@
-"""The parts of the HTML report. They decide nothing, and write every text of the cluster through `markup.py`.
+"""The parts of the HTML report that only `assess` has. They decide nothing.
 
-Read `document.py` first. `bayplan report` uses it too.
+Read `workload_table.py` first. `bayplan/html/` has the document around them.
 """

@@ -8,9 +8,9 @@ from typing import Final
 import numpy as np
 
 from bayplan.assess.assessment import Assessment
-from bayplan.assess.html.markup import bar, text
 from bayplan.assess.usage import NodeRequests
 from bayplan.assess.wording import moment
+from bayplan.html.markup import bar, text
 from policies.values.formatting import format_duration, format_share
 from policies.values.resources import CPU, MEMORY
 from simulator.estimate.outcome import HOT

@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from typing import Final
 
 from bayplan.assess.assessment import Assessment
-from bayplan.assess.html.document import render_table
-from bayplan.assess.html.markup import bar, prose, text
 from bayplan.assess.usage import Usage
 from bayplan.assess.workloads import Method, WorkloadRow
+from bayplan.html.document import render_table
+from bayplan.html.markup import bar, prose, text
 from policies.drains.preview import Outcome
 from policies.values.formatting import format_number, format_quantity
 from policies.values.resources import CPU, MEMORY

@@ -70,7 +70,7 @@ to end that. `bayplan status` and `bayplan doctor` print the same.
 {{- end -}}
 
 {{/*
-The end of all advice, from the file's name on. bayplan/doctor/applying.py has the same words, and bayplan/helm.py the
+The end of all advice, from the file's name on. bayplan/installation/applying.py has the same words, and bayplan/helm.py the
 reason for the flag. Helm does not tell a chart where it came from.
 */}}
 {{- define "bayplan.applyValues" -}}

@@ -6,7 +6,7 @@ from dataclasses import replace
 import numpy as np
 
 from bayplan.assess.assessment import assess_cluster
-from bayplan.assess.inputs import AssessInputs
+from bayplan.gathering.inputs import AssessInputs
 from sources.prometheus.responses import QueryRefused, Series
 from sources.signals.past_use import PrometheusUse
 from sources.snapshots.from_objects import snapshot_from_objects

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field, replace
 from random import Random
 
 from bayplan.assess.assessment import assess_cluster
-from bayplan.assess.inputs import AssessInputs, saved_metrics
-from bayplan.policy.choice import default_choice
+from bayplan.cluster.policy_choice import default_choice
+from bayplan.gathering.inputs import AssessInputs, saved_metrics
 from policies.model.loading import load
 from simulator.kube.objects import merged
 from sources.signals.past_use import PresentUse

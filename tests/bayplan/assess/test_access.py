@@ -159,7 +159,7 @@ class _ForwardedPort:
 @pytest.fixture
 def assess_live(tmp_path, monkeypatch):
     """Assess a cluster with a Prometheus in each of some namespaces, given the proxy's reply for each."""
-    monkeypatch.setattr("bayplan.assess.live_inputs._open_service", lambda *_: _ForwardedPort())
+    monkeypatch.setattr("bayplan.gathering.live_inputs._open_service", lambda *_: _ForwardedPort())
 
     def run(policies=(), more=None, **replies):
         service, pod = guarded(sidecar="linkerd-proxy" if more else None)

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from bayplan.assess.overload import Workloads
 from bayplan.assess.policy_text import write_policy_text
 from bayplan.assess.wording import sections
 from bayplan.cli import main
+from bayplan.gathering.overload import Workloads
 from policies.model.loading import load
 from simulator.kube.objects import merged, timestamp
 from sources.kube.client import connect

@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 
 from bayplan.assess.assessment import assess_cluster
 from bayplan.assess.export import as_json
-from bayplan.assess.inputs import AssessInputs, saved_metrics
-from bayplan.policy.choice import default_choice
+from bayplan.cluster.policy_choice import default_choice
+from bayplan.gathering.inputs import AssessInputs, saved_metrics
 from policies.model.loading import load
 from sources.signals.past_use import PresentUse
 from sources.snapshots.kubectl import parse_objects

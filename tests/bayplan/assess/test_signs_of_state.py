@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from bayplan.assess.inputs import read_saved
-from bayplan.assess.mobility import find_mobility
+from bayplan.assess.mobility import PodVerdicts
+from bayplan.gathering.inputs import read_saved
 from policies.model.loading import load_preset
 from policies.values.pods import SAFE_TO_EVICT, SAFE_VOLUMES
 from policies.values.state_signs import sign_in_name
@@ -38,7 +38,8 @@ def saved(spec):
 
 
 def movable(cluster):
-    return find_mobility(cluster, load_preset("recommended-v2").policy)[0].movable
+    policy = load_preset("recommended-v2").policy
+    return PodVerdicts(cluster, policy, namespace="bayplan-system", enrolled=True, served=None).count().movable
 
 
 def test_only_like_rolling_update_frees_it_and_says_what_it_loses():

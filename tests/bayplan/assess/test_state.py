@@ -104,7 +104,7 @@ PROPOSALS = {
     "only both": ({"injected": [AGENT], "spec": {"volumes": [KEYS]}}, [["injected", "memory"]]),
     "the author's volume": ({"injected": [KEYS], "spec": {"volumes": [AGENT]}}, []),
     "a host path": ({"injected": [{"name": "agent", "hostPath": {"path": "/"}}]}, []),
-    "held by another rail": ({"injected": [KEYS], "spec": {"containers": [MAIN | REDIS]}}, []),
+    "held by another safety check": ({"injected": [KEYS], "spec": {"containers": [MAIN | REDIS]}}, []),
     "no template": ({"injected": [AGENT], "kinds": "nodes pods"}, []),
     "a standalone ReplicaSet": ({"injected": [AGENT], "kind": "ReplicaSet"}, []),
     "a StatefulSet": (STATEFUL, [["injected"]]),

@@ -5,8 +5,8 @@ import json
 import numpy as np
 import pytest
 
-from bayplan.assess.fewer_nodes import peak_standings
-from bayplan.policy.choice import default_choice
+from bayplan.cluster.policy_choice import default_choice
+from bayplan.fewer_nodes.search import peak_standings
 from sources.signals.past_use import NodeUse
 from tests.bayplan.assess.drawn_clusters import EKS, HOST, App, Site
 from tests.bayplan.assess.objects import TAINTED

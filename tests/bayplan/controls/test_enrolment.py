@@ -5,7 +5,7 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.controls import enrolment as command
-from bayplan.doctor.installation import InstallationReader
+from bayplan.installation.reader import InstallationReader
 from policies.values.enrolment import ENROLLED, NONE_LISTED
 from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339

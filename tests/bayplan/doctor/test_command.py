@@ -7,11 +7,15 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.doctor import crds, scheduler, services
 from bayplan.doctor.command import CHECKS, diagnose, doctor
-from bayplan.doctor.findings import CannotCheckError, DoctorResult, error, unchecked, warning
-from bayplan.doctor.installation import InstallationReader, InstalledContainer
-from bayplan.doctor.sampling import nodes_searched
+from bayplan.doctor.result import DoctorResult
+from bayplan.doctor.scheduling.sampling import nodes_searched
+from bayplan.doctor.services import workloads
+from bayplan.doctor.setup import crds
+from bayplan.findings import CannotCheckError, error, unchecked, warning
+from bayplan.installation import scheduler_config
+from bayplan.installation.reader import InstallationReader, InstalledContainer
+from manual import crd_outlines
 from policies.buoyancy.saturation import Measured
 from sources.kube.decode.fields import rfc3339
 from sources.signals.prober import NOT_YET
@@ -62,7 +66,7 @@ def test_descheduler_alone_is_a_healthy_installation_unless_its_policy_needs_the
 
 
 def test_crd_outlines_are_current():
-    assert crds.OUTLINES.read_text() == crds.render(FILES / "common/crds"), "run `make docs`"
+    assert crds.OUTLINES.read_text() == crd_outlines.render(FILES / "common/crds"), "run `make docs`"
 
 
 def test_the_help_describes_every_check():
@@ -420,7 +424,7 @@ def test_pod_that_is_not_ready_says_why():
     ("schedule", "minutes"), [("*/2 * * * *", 2), ("5,35 * * * *", 60), ("@daily", 1440), ("* 9-17 * * 1-5", 10080)]
 )
 def test_longest_gap_of_a_schedule(schedule, minutes):
-    assert services.longest_gap(schedule) == 60 * minutes
+    assert workloads.longest_gap(schedule) == 60 * minutes
 
 
 @pytest.mark.parametrize(("percentage", "nodes", "searched"), [(10, 100, 100), (0, 1000, 420), (0, 6000, 300)])
@@ -433,7 +437,7 @@ def test_nodes_searched_as_by_kube_scheduler(percentage, nodes, searched):
 )
 def test_unreadable_scheduler_configuration_is_unchecked(text):
     with pytest.raises(CannotCheckError, match=r"given\.yaml cannot be read: \S"):
-        scheduler.parse_configuration(text, "given.yaml")
+        scheduler_config.parse_configuration(text, "given.yaml")
 
 
 def test_file_is_found_through_a_separate_argument_a_sub_path_and_items():

@@ -11,9 +11,9 @@ import pytest
 import yaml
 
 from bayplan.doctor.command import CHECKS, diagnose
-from bayplan.doctor.installation import InstallationReader
-from bayplan.doctor.pods import check_evictable
-from bayplan.doctor.sampling import check_sampling
+from bayplan.doctor.scheduling.pods import check_evictable
+from bayplan.doctor.scheduling.sampling import check_sampling
+from bayplan.installation.reader import InstallationReader
 from policies.model.loading import load
 from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.surges import SURGE

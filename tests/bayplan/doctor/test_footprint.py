@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from bayplan.doctor import sizes
-from bayplan.doctor.installation import InstallationReader
-from bayplan.doctor.query_load import QueryLoad
+from bayplan.doctor.setup import sizes
+from bayplan.doctor.signals.query_load import QueryLoad
+from bayplan.installation.reader import InstallationReader
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.reporter import Reporter
 from simulator.clock import ManualClock

@@ -5,8 +5,9 @@ import socket
 import pytest
 
 from bayplan.doctor.command import CHECKS
-from bayplan.doctor.findings import DoctorResult, error, warning
 from bayplan.doctor.repeats import say_once
+from bayplan.doctor.result import DoctorResult
+from bayplan.findings import error, warning
 from simulator.kube.objects import merged
 from sources.kube.decode.fields import rfc3339
 from tests.bayplan.fake_installation import FRESH, FakeInstallation

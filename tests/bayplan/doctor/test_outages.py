@@ -5,8 +5,8 @@ import socket
 import pytest
 
 from bayplan.doctor.command import _with_outages, diagnose
-from bayplan.doctor.installation import REAPPLY, InstallationReader
-from bayplan.doctor.query_load import QueryLoad
+from bayplan.doctor.signals.query_load import QueryLoad
+from bayplan.installation.reader import REAPPLY, InstallationReader
 from sources.kube.decode.fields import rfc3339
 from sources.prometheus.responses import SourceUnreachable
 from tests.bayplan.doctor.drains_installation import Draining

@@ -7,8 +7,9 @@ from dataclasses import replace
 import pytest
 
 from bayplan.explain import command
-from bayplan.explain.layout import Detail
-from bayplan.explain.printing import _gaps, render, sparkline
+from bayplan.explain.printing import _gaps, render
+from bayplan.explain.text.layout import Detail
+from bayplan.explain.text.sparklines import sparkline
 from policies.drains.preview import Outcome
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Pause

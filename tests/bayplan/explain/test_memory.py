@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bayplan.explain.inputs import LiveInputs
+from bayplan.cluster.live_sources import LiveSources
 from policies.model.loading import dump
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import policy_file
@@ -37,7 +37,7 @@ def test_a_failed_query_for_the_memory_of_pods_is_the_obstacle(full, monkeypatch
 
     desk = Desk(SimpleNamespace(server=full.cluster.server, policy=policy_file(dump(full.policy))))
     monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
-    monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: Failing(full.policy, full.cluster.scraper))
+    monkeypatch.setattr(LiveSources, "prometheus", lambda *_: Failing(full.policy, full.cluster.scraper))
     monkeypatch.setattr(
         "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
     )  # the simulator knows no PromQL

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.explain import printing
+from bayplan.explain.text import moves
 from policies.explain.evaluation import NOT_PROPOSED
 
 SNAPSHOT = Path(__file__).parents[2] / "stored/inputs/snapshot-4ea31606.json"
@@ -14,13 +14,13 @@ USELESS = [{"changes": ["80s pass"], "lifts": ["min-age"], "leaves": ["limits", 
 
 
 def test_changes_that_cannot_help_are_left_out():
-    lines = [*printing._what_if(USELESS, SimpleNamespace(wide=False))]
+    lines = [*moves._what_if(USELESS, SimpleNamespace(wide=False))]
 
     assert lines == ["no change of the safety checks, because it has no reason to move now"]
 
 
 def test_wide_output_keeps_them():
-    lines = [*printing._what_if(USELESS, SimpleNamespace(wide=True))]
+    lines = [*moves._what_if(USELESS, SimpleNamespace(wide=True))]
 
     assert lines == ["if 80s pass: clears min-age; it still stays (limits, no reason to move it)"]
 

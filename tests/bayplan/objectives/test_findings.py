@@ -8,9 +8,9 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.doctor.installation import InstallationReader
-from bayplan.doctor.signals import check_signals
+from bayplan.doctor.signals.probes import check_signals
 from bayplan.exits import Exit
+from bayplan.installation.reader import InstallationReader
 from bayplan.policy import live_check
 from policies.values.pods import LATENCY
 from policies.values.tolerances import Service, Tolerances

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from bayplan.explain.inputs import LiveInputs
-from bayplan.explain.load import describe_load
+from bayplan.cluster.live_sources import LiveSources
+from bayplan.cluster.load import describe_load
 from extender.page.services import ServiceDescriber
 from policies.model.loading import dump, load_preset
 from policies.values.cluster import WorkloadRef
@@ -143,8 +143,8 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
         shop.wait(240)
         policy = shop.cluster.descheduler.process.setting.policy.current.policy
         api.server, api.answers = shop.server, {"configmaps": {"data": {"policy.yaml": dump(policy)}}}
-        monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(policy, shop.cluster.scraper))
-        monkeypatch.setattr(LiveInputs, "placement", lambda *_: None)
+        monkeypatch.setattr(LiveSources, "prometheus", lambda _: SimulatedPrometheus(policy, shop.cluster.scraper))
+        monkeypatch.setattr(LiveSources, "placement", lambda *_: None)
         monkeypatch.setattr(
             "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
         )  # no PromQL is evaluated

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from bayplan.assess import fewer_nodes
+from bayplan.fewer_nodes.search import consolidate_snapshot
 from policies.buoyancy.expected_use import HISTORY_POINTS
 from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.snapshot import Snapshot, write_snapshot
@@ -32,7 +32,7 @@ def cluster(site):  # the fixture
 @pytest.fixture
 def agreed(cluster, monkeypatch):  # noqa: ARG001  # it fills the folder
     """Run both commands, and return the answer that they share."""
-    found, search = [], fewer_nodes.consolidate_snapshot
+    found, search = [], consolidate_snapshot
 
     def noted(*arguments, **options):
         found.append(search(*arguments, **options))
@@ -47,7 +47,7 @@ def agreed(cluster, monkeypatch):  # noqa: ARG001  # it fills the folder
         assert found[-1].moves == found[-2].moves
         return solved
 
-    monkeypatch.setattr(fewer_nodes, "consolidate_snapshot", noted)
+    monkeypatch.setattr("bayplan.fewer_nodes.search.consolidate_snapshot", noted)
     monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
     return run
 

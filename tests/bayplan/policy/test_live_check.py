@@ -7,9 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.cluster import signals
+from bayplan.cluster import probing, signals
 from bayplan.exits import Exit
-from bayplan.policy import live_check
 from sources.metrics_server.lists import NODES_PATH, PODS_PATH
 from sources.prometheus.client import PrometheusSource
 from tests.raw import raw_node
@@ -170,11 +169,11 @@ def test_a_narrow_terminal_cuts_nothing_off(server, check, monkeypatch):
 
 def test_the_wait_for_the_proxy_moves_the_time_of_the_queries(check, monkeypatch):
     times = []
-    monkeypatch.setattr(live_check, "monotonic", iter((0, 0, 0, 3600)).__next__)
+    monkeypatch.setattr(probing, "monotonic", iter((0, 0, 0, 3600)).__next__)
     monkeypatch.setattr(
-        live_check,
+        probing,
         "probe_prometheus",
-        lambda policy, _, targets: times.append(targets.at) or live_check.Report(policy=policy),
+        lambda policy, _, targets: times.append(targets.at) or probing.Report(policy=policy),
     )
 
     check()

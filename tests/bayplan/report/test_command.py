@@ -36,7 +36,7 @@ def as_stored(record):
 @pytest.fixture
 def report(monkeypatch):
     api = Api()
-    monkeypatch.setattr("bayplan.doctor.installation.ServerTime.now", lambda _: NOW)  # scripted answers have no date
+    monkeypatch.setattr("bayplan.installation.reader.ServerTime.now", lambda _: NOW)  # scripted answers have no date
     monkeypatch.setattr("bayplan.report.command.cluster_connection", lambda _: nullcontext(api))
 
     def run(*options, stored=None, records=(), code=0):

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
+from bayplan.cluster.live_sources import LiveSources
+from bayplan.cluster.load import LoadReader
 from bayplan.exits import Exit
-from bayplan.explain.inputs import LiveInputs
-from bayplan.explain.load import LoadReader
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
@@ -52,7 +52,7 @@ def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_desch
     trial = ReplayTrial(record(tmp_path / "r.jsonl", cluster(), past=15), policy(**changes))
     api.server, api.answers = trial.cluster.server, {"/version": {}, "cronjobs": listed(CRON_JOB)}
     api.answers["configmaps"] = {"data": {"policy.yaml": policy_text(**changes)}}
-    monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(trial.policy, trial.cluster.scraper))
+    monkeypatch.setattr(LiveSources, "prometheus", lambda _: SimulatedPrometheus(trial.policy, trial.cluster.scraper))
     monkeypatch.setattr(
         "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
     )  # no PromQL is evaluated
@@ -312,7 +312,7 @@ def test_without_an_installation_assess_is_suggested(api, left_behind):
 
 def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottest_nodes(api, monkeypatch):
     rows = [{"node": f"n{at}", "resources": {"cpu": {"score": 2 - at / 100, "assumed": 0.1}}} for at in range(1, 200)]
-    monkeypatch.setattr(LiveInputs, "placement", lambda *_: {"nodes": rows})
+    monkeypatch.setattr(LiveSources, "placement", lambda *_: {"nodes": rows})
     api.server.put(*raw_workload("web", nodes=("n1", "n2", "n3") * 4))
     sample = {"metadata": {"namespace": "", "name": ""}, "timestamp": rfc3339(NOW)}
     api.answers["metrics.k8s.io"] = sample | {"containers": [{"usage": {"cpu": "1500m"}}]}

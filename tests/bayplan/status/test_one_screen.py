@@ -5,7 +5,8 @@ import shlex
 
 import pytest
 
-from bayplan.status.printing import render
+from bayplan.status import printing
+from bayplan.status.phrases import Phrases
 from sources.kube.api import Forbidden
 from sources.kube.decode.fields import rfc3339
 from tests.bayplan.status.installation import assert_fits_one_screen, status, wide_status
@@ -23,6 +24,13 @@ OLD_REASON = (
     "node-2 is at 153% of cpu (56% of it due to pressure; limit 100%) for 6 min; shop/encoder-58796d544b-b2kfw uses "
     "44%; the expected time above 90% goes from 74% to 0% on node-2 and from 0% to 0% on node-3"
 )
+
+
+def render(found, *, wide=False, command=""):
+    services = (found.get("objectives") or {}).get("services", ())
+    moves = {service["name"]: ("moved", "its pod") for service in services}
+    commands = dict.fromkeys(found.get("next", ()), command)
+    return printing.render(found, Phrases(moves=moves, commands=commands), wide=wide)
 
 
 def waits(kind, *names):
@@ -155,7 +163,7 @@ def test_the_end_of_an_old_reason_and_the_rule_are_behind_wide(calm):
 def test_a_long_command_can_still_be_pasted(calm):
     command = "helm upgrade bayplan deploy/chart -n bayplan-system" + " --set 'enforce={NAMESPACE}'" * 6
 
-    lines = render(calm | {"next": [f"To let it act in a namespace: {command}"]})
+    lines = render(calm | {"next": [f"To let it act in a namespace: {command}"]}, command=command)
 
     assert_fits_one_screen(lines)
     printed = "\n".join(lines).partition("To let it act in a namespace:\n")[2]

@@ -4,7 +4,7 @@ from contextlib import closing, nullcontext
 
 import pytest
 
-from bayplan.explain.inputs import LiveInputs
+from bayplan.cluster.live_sources import LiveSources
 from descheduler.cycle.signals import CycleSignals
 from descheduler.records.store import RecordList
 from descheduler.reporting import reporter
@@ -48,7 +48,7 @@ def api(monkeypatch):
     }
     row = {"node": "n1", "confidence": "full", "contested": "cpu", "congested": True, "unusable": None}
     row |= {"headroom": 0.05, "resources": {"cpu": {"score": 0.95, "assumed": 0}}}
-    monkeypatch.setattr(LiveInputs, "placement", lambda *_: {"nodes": [row]})
+    monkeypatch.setattr(LiveSources, "placement", lambda *_: {"nodes": [row]})
     monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
     for command in ("status", "explain"):
         monkeypatch.setattr(f"bayplan.{command}.command.cluster_connection", lambda _: nullcontext(made))

@@ -7,7 +7,7 @@ from functools import reduce
 
 import pytest
 
-from bayplan.plan.consolidation import describe_gain
+from bayplan.fewer_nodes.wording import describe_gain
 from descheduler.consolidation.gains import find_gains
 from descheduler.consolidation.survey import ConsolidationInput
 from policies.consolidation.immovable import ImmovablePods

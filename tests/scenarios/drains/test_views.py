@@ -5,6 +5,7 @@ from contextlib import nullcontext
 
 import pytest
 
+from bayplan.cluster.live_sources import LiveSources
 from bayplan.explain.inputs import LiveInputs
 from extender.caches import CompiledPolicy
 from extender.page.drains import HoldWatch
@@ -246,7 +247,7 @@ def test_a_drain_is_recorded_masked_and_replayed(new_site, desk_at, tmp_path, mo
     site.run(3)
     run, file = desk_at(site), tmp_path / "r.jsonl"
     source = SimulatedPrometheus(site.policy.current.policy, site.cluster.scraper)
-    monkeypatch.setattr(LiveInputs, "prometheus", lambda *_, **__: source)
+    monkeypatch.setattr(LiveSources, "prometheus", lambda *_, **__: source)
     (tmp_path / "p.yaml").write_text(dump(site.policy.current.policy))
 
     assert run(f"record {file} --mask --past 30s -ojson")["maskedNames"].keys() >= {"team", "secret"}

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bayplan.explain.inputs import LiveInputs
+from bayplan.cluster.live_sources import LiveSources
 from policies.values.pods import LATENCY, MOVE_FOR_LOAD
 from policies.values.surges import SURGE, SurgePhase
 from simulator.kube.objects import merged
@@ -322,7 +322,7 @@ def test_explain_sees_the_work_before_a_pause_as_the_descheduler_does(monkeypatc
         desk = Desk(SimpleNamespace(server=shop.server, policy=policy))
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
-        monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: source)
+        monkeypatch.setattr(LiveSources, "prometheus", lambda *_: source)
         monkeypatch.setattr(
             "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
         )  # no PromQL is evaluated

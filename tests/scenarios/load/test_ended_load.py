@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bayplan.explain.inputs import LiveInputs
+from bayplan.cluster.live_sources import LiveSources
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import policy_file
 from sources.prometheus.responses import QueryRefused
@@ -106,7 +106,7 @@ def test_explain_says_that_the_load_has_ended(monkeypatch):
         desk = Desk(SimpleNamespace(server=shop.server, policy=policy))
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
-        monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: source)
+        monkeypatch.setattr(LiveSources, "prometheus", lambda *_: source)
         monkeypatch.setattr(
             "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
         )  # no PromQL is evaluated

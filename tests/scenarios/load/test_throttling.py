@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import numpy as np
 import pytest
 
-from bayplan.explain.inputs import LiveInputs
+from bayplan.cluster.live_sources import LiveSources
 from simulator.prometheus import SimulatedPrometheus, series_of
 from simulator.services import policy_file
 from sources.signals.prometheus.narrowing import NarrowingReader
@@ -69,7 +69,7 @@ def test_explain_reads_the_pods_pressure_too(monkeypatch):
         desk = Desk(SimpleNamespace(server=shop.server, policy=policy))
         source = SimulatedPrometheus(policy.current.policy, shop.cluster.scraper)
         monkeypatch.setattr("bayplan.explain.command.cluster_connection", lambda _: nullcontext(desk))
-        monkeypatch.setattr(LiveInputs, "prometheus", lambda *_: source)
+        monkeypatch.setattr(LiveSources, "prometheus", lambda *_: source)
         monkeypatch.setattr(
             "sources.signals.prometheus.narrowing.narrow", lambda query, *_: query
         )  # no PromQL is evaluated

@@ -9,12 +9,13 @@ import pytest
 
 from bayplan.assess.assessment import assess_cluster
 from bayplan.assess.export import as_csv, as_json
-from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.layout import LayoutChoice
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
-from bayplan.assess.surroundings import Surroundings
+from bayplan.cluster.live_sources import LiveSources
 from bayplan.explain.inputs import LiveInputs
+from bayplan.gathering.inputs import AssessInputs
+from bayplan.gathering.surroundings import Surroundings
 from extender.page.frames import FrameReader
 from policies.values.pods import LATENCY
 from simulator.controllers.workloads import DEPLOYMENTS
@@ -66,8 +67,8 @@ class WatchedShop(RecommendedShop):
         self.loaded = self.cluster.descheduler.process.setting.policy.current
         self.prometheus = SimulatedPrometheus(self.loaded.policy, self.cluster.scraper)
         monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
-        monkeypatch.setattr(LiveInputs, "prometheus", lambda _: self.prometheus)
-        monkeypatch.setattr(LiveInputs, "placement", lambda *_: None)
+        monkeypatch.setattr(LiveSources, "prometheus", lambda _: self.prometheus)
+        monkeypatch.setattr(LiveSources, "placement", lambda *_: None)
         monkeypatch.setattr("sources.signals.prometheus.narrowing.narrow", lambda query, *_: query)
         for command in ("status", "explain"):
             monkeypatch.setattr(f"bayplan.{command}.command.cluster_connection", lambda _: nullcontext(api))

@@ -6,7 +6,7 @@ from functools import cache
 import orjson
 import pytest
 
-from bayplan.assess.hold_reasons import describe_hold
+from bayplan.mobility.hold_reasons import describe_hold
 from descheduler.records.verifying import verify
 from policies.eviction.checks.checkpoints import evictions_left, moves_as_job, moves_with_siblings, with_willing_jobs
 from policies.eviction.checks.failed_starts import LandingTimes

@@ -8,8 +8,8 @@ from functools import partial
 
 import pytest
 
+from bayplan.cluster.period import period_in
 from bayplan.report.moves import MoveHistory, list_moves
-from bayplan.report.period import period_in
 from policies.values.pods import LATENCY
 from policies.values.totals import Figure
 from simulator.controllers.workloads import DEPLOYMENTS

@@ -1,0 +1,49 @@
+"""`bayplan snapshot save`: save a cluster's state to a file."""
+
+import secrets
+from pathlib import Path
+
+import click
+
+from bayplan.cluster.access import ClusterAccess, live_policy, live_snapshot
+from bayplan.examples import examples
+from bayplan.options import check_destination, kubeconfig_option, namespace_option, policy_option
+from bayplan.terminal import echo
+from policies.feasibility.node_filters import ignored_resources
+from sources.snapshots.masking import mask
+from sources.snapshots.snapshot import write_snapshot
+
+
+@click.group()
+def snapshot() -> None:
+    """Save snapshots of a cluster."""
+
+
+@snapshot.command(epilog=examples("bayplan snapshot save cluster.json --mask"))
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
+@policy_option
+@kubeconfig_option
+@namespace_option
+def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | None, namespace: str) -> None:
+    """Save the cluster's state to FILE, for `bayplan plan solve`, `explain` or `replay`.
+
+    The file has the nodes, pods, workloads, PodDisruptionBudgets, storage objects, EvictionRecords and present
+    measurements. It has no Secrets, environment variables or images, and only you can read it.
+
+    `--mask` cannot be reversed, and makes up other names each time. The namespaces and labels in your policy then no
+    longer match.
+    """
+    check_destination(file)
+    whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
+    chosen = live_policy(whence, policy)
+    query = policy is not None or chosen.installed  # nobody has vouched for the default preset's address
+    taken = live_snapshot(whence, chosen.policy, installed=chosen.installed, query=query)
+    if masked:
+        taken = mask(taken, salt=secrets.token_hex(), ignored=ignored_resources(taken.cluster, chosen.policy.scheduler))
+    try:
+        write_snapshot(taken, file)
+    except OSError as problem:
+        raise click.UsageError(f"{file} cannot be written: {problem.strerror or problem}") from problem
+    cluster = taken.cluster
+    echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods saved to {file}")
