@@ -1,4 +1,4 @@
-"""Random ledgers that change as a real one does, with records of every state and age."""
+"""Random lists of EvictionRecords that change as a real one does, with records of every state and age."""
 
 from dataclasses import replace
 

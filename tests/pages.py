@@ -21,7 +21,7 @@ MARKUP = "</script></title><!--<img src=x onerror=alert(1)>\"'&amp; $title ${1} 
 
 
 def hot_cluster():
-    """Three nodes with two frontends each; a pod that vetoes eviction oversubscribes n0. Bayplan is not installed."""
+    """Three nodes with two frontends each; a pod that vetoes eviction saturates n0. Bayplan is not installed."""
     profiles = {"frontend": Profile(cores=3.0, latency=0.03), "hog": Profile(cores=14.0)}
     cluster = SimulatedCluster(loads=DemandModel(profiles=profiles))
     cluster.server.put(*(node(f"n{at}") for at in range(3)))

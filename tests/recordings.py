@@ -1,4 +1,4 @@
-"""A small cluster with one hot node, a policy for it, and a recorder that runs on virtual time."""
+"""A small cluster with one overloaded node, a policy for it, and a recorder that runs on virtual time."""
 
 from dataclasses import replace
 

@@ -53,7 +53,7 @@ def granted(objects):
 
 
 def explained(account):
-    """Return the resources for which the page says why an account's writes need no fence, or can have none."""
+    """Return the resources for which the page says why no admission policy narrows an account's writes."""
     lists = re.findall(rf"(?m)^\* Only RBAC limits what `{account}` writes to (.+?`)\. \S", PAGE)
     return {name for listed in lists for name in _quoted(listed)}
 
@@ -78,7 +78,7 @@ def is_restricted(objects, account, verb, resource):
 
 
 def applies_to(policy, user):
-    """Return whether a fence's first condition, which must be about the account, matches a user."""
+    """Return whether an admission policy's first condition, which must be about the account, matches a user."""
     (pattern,) = re.findall(
         r"^request.userInfo.username.matches\('([^']+)'\)", policy["matchConditions"][0]["expression"]
     )

@@ -80,10 +80,10 @@ def test_every_long_installation_is_in_a_file_that_the_nightly_run_takes():
 
 
 def test_only_and_args_reach_the_end_to_end_tests():
-    commands = make("--dry-run", "e2e", "ONLY=rails", "ARGS=-x").stdout
+    commands = make("--dry-run", "e2e", "ONLY=checks", "ARGS=-x").stdout
 
     assert commands.count("tests.retrying") == 1
-    assert "-k 'rails' -x" in commands
+    assert "-k 'checks' -x" in commands
 
 
 @pytest.fixture

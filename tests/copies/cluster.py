@@ -205,7 +205,7 @@ def _nodes(rng):
 
 
 def _workload(name, rng, *, kind="Deployment", **given):
-    """Return a workload with two pods, of which one is on a hot or tainted node, and their template."""
+    """Return a workload with two pods, of which one is on an overloaded or tainted node, and their template."""
     ref, staged = WorkloadRef(kind, SHOP, name), kind == "Deployment"
     owner = Owner("ReplicaSet", f"{name}-hash", f"uid-{name}-hash") if staged else Owner(kind, name, f"uid-{name}")
     labels = {"app": name, **({TEMPLATE_HASH: "hash"} if staged else {"controller-revision-hash": "second"})}
@@ -291,7 +291,7 @@ def _records():
 
 @cache
 def full_snapshot(seed):
-    """Return the cluster and its ledger."""
+    """Return the cluster and its EvictionRecords."""
     rng = random.Random(seed)
     made = [_workload(name, rng, **fields) for name, fields in PODS.items()]
     made += [_workload("db", rng, kind="StatefulSet"), _workload("alone", rng, kind="ReplicaSet"), _job(rng)]
@@ -323,7 +323,7 @@ def full_snapshot(seed):
 
 
 class Load:
-    """Steady use of every resource, with one node hot by CPU and one by memory. Series are named by `rename`."""
+    """Steady use of every resource, with one node overloaded by CPU and one by memory. Series are named by `rename`."""
 
     def __init__(self, cluster, seed, rename):
         rng, self._rename = random.Random(seed), rename
@@ -383,7 +383,7 @@ def decisions(snapshot, seed, *, rename=str, loaded=RECOMMENDED):
             pod=pod, node=pod.node or "", rule="", reason="", workload=cluster.workload_of.get(pod.uid)
         )
         moves = candidate, replace(candidate, surge=True)
-        found["rails", names[pod.name]] = [
+        found["checks", names[pod.name]] = [
             {one.name for one in SAFETY_CHECKS if one.run(move, context)} for move in moves
         ]
         rows = np.flatnonzero(run_predicates(replacements.of(pod), occupancy, among=~occupancy.rows.named(())).open)

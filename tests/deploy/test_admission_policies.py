@@ -1,11 +1,14 @@
-"""Every shipped right to write has a fence or a stated reason. tests/e2e/test_rights_table.py tries the fences."""
+"""Every shipped right to write has an admission policy or a stated reason.
+
+tests/e2e/test_rights_table.py tries those policies.
+"""
 
 import pytest
 
 from tests.manifests import FILES, FOR_DRAINS, LAYOUTS, LOOP, rendered
 from tests.rights_page import READS, applies_to, explained, granted, is_restricted
 
-# Each component with no more than it needs, so that none leans on another's fence.
+# Each component with no more than it needs, so that none leans on another's admission policy.
 BELOW = {
     "drains": ("base", *FOR_DRAINS[:-1]),
     "steering-gates": ("webhook",),
@@ -36,7 +39,7 @@ def test_every_write_has_an_admission_policy_or_a_reason(parts):
         if not is_restricted(objects, account, verb, resource)
     }
 
-    assert open_writes == set(), "add a fence, or a comment that begins 'Only RBAC limits', and run make docs"
+    assert open_writes == set(), "add an admission policy or an 'Only RBAC limits' comment, and run make docs"
 
 
 @pytest.mark.parametrize("parts", INSTALLATIONS, ids=lambda parts: parts[-1])

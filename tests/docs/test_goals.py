@@ -24,8 +24,6 @@ def test_talk_of_goals_is_found(text: str) -> None:
     assert _TALK.search(text)
 
 
-@pytest.mark.parametrize(
-    "text", ["A service misses its objective.", "Some goals take several moves.", "`latency_objectives.py`"]
-)
+@pytest.mark.parametrize("text", ["A service misses its objective.", "Some goals take several moves.", "`goals.py`"])
 def test_objectives_and_names_of_files_are_allowed(text: str) -> None:
     assert not _TALK.search(text)

@@ -10,7 +10,7 @@ ROOT = Path(__file__).parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")])
 _LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
 _CONTENTS = re.compile(r"<!-- contents -->(.*?)<!-- /contents -->", re.DOTALL)
-_RESTRICTED = re.compile(r"```.*?```", re.DOTALL)
+_CODE_BLOCK = re.compile(r"```.*?```", re.DOTALL)
 _CODE = re.compile(r"```.*?```|`[^`\n]*`", re.DOTALL)
 
 
@@ -45,7 +45,7 @@ def test_every_link_leads_somewhere(page: Path) -> None:
 
 def headless(page: Path) -> list[str]:
     """Return the first rows of tables without a heading: what a blank line has cut off is shown as text."""
-    blocks = re.findall(r"(?:^\|.*\n)+", _RESTRICTED.sub("", page.read_text()), flags=re.MULTILINE)
+    blocks = re.findall(r"(?:^\|.*\n)+", _CODE_BLOCK.sub("", page.read_text()), flags=re.MULTILINE)
     return [
         first for first, _, rest in (block.partition("\n") for block in blocks) if not re.match(r"\|[ :|-]+\|", rest)
     ]

@@ -27,7 +27,7 @@ def is_allowed(plane, account, **attributes):
 
 @contextmanager
 def component(plane, name):
-    """Within the block, the descheduler's ServiceAccount has the right of a shipped component, fenced as shipped."""
+    """Within the block, the descheduler's ServiceAccount has a shipped component's right and admission policy."""
 
     def has_right():
         return is_allowed(plane, "bayplan-descheduler", **_RIGHTS[name])

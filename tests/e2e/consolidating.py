@@ -1,4 +1,4 @@
-"""Nodes that are all more than half full, some of which can be emptied, and what an outsider sees of the hand-over."""
+"""Nodes that are all more than half full, some of which can be emptied, and what an outsider sees of their closing."""
 
 from dataclasses import dataclass, replace
 

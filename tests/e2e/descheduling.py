@@ -16,7 +16,7 @@ from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Services, installed
 
 LEASE = f"{LEASES}/bayplan-descheduler"
-# As many seconds of samples come with a new series: its windows are full at once, and what is hot has been so for long.
+# As many seconds of samples come with a new series: its windows are full at once, and an overload is already old.
 PAST = 15
 _WIDE = [{"scope": "cluster", "max": 50, "window": "10m"}]
 # CPU of nodes and pods under their real metric names, over windows short enough for a test.
@@ -32,7 +32,7 @@ CPU = {
 }
 
 
-def checks(cycle: CompletedCycle) -> dict[str, str]:
+def refusing_checks(cycle: CompletedCycle) -> dict[str, str]:
     """Return the safety check that refused each pod, by its app."""
     lines = (line for line in cycle.printed["decisions"] if line["pod"] and line["decision"] == "refused")
     return {line["pod"].split("/")[1].split("-")[0]: line["rail"] for line in lines}
@@ -40,7 +40,7 @@ def checks(cycle: CompletedCycle) -> dict[str, str]:
 
 @dataclass
 class Descheduling:
-    """One scene with a hot node and a policy for its pods; starts processes and reads what they wrote."""
+    """One scene with an overloaded node and a policy for its pods; starts processes and reads what they wrote."""
 
     scene: Scene
     prometheus: PrometheusProcess
@@ -64,7 +64,7 @@ class Descheduling:
         return min(both)
 
     def heat(self, node: str) -> None:
-        """Let one node be hot, `big` taking 4 cores there and `small` 2, and wait until it is seen."""
+        """Let one node be overloaded, `big` taking 4 cores there and `small` 2, and wait until it is seen."""
         for name in (raw["metadata"]["name"] for raw in self.scene.api.items("/api/v1/nodes")):
             hot = name == node
             self.figures.node(name, NodeUse(cpu=0.95 if hot else 0.2, cpu_pressure=0.3 if hot else 0.0))

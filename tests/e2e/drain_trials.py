@@ -1,4 +1,4 @@
-"""A cluster of its own for one drainer, with or without Bayplan, and the gaps that an outside watch sees in it."""
+"""A cluster of its own for one drainer, with or without Bayplan, and the downtime that an outside watch sees in it."""
 
 import os
 import time
@@ -82,7 +82,7 @@ class Trial:
         wait_until(self.is_whole, "all pods", timeout=180, interval=0.5, seen=lambda: [*map(summary, self.pods())])
 
     def gaps(self):
-        """Return the gaps of the workloads that are still wanted."""
+        """Return the downtime of the workloads that are still wanted."""
         return {app: seconds for app, seconds in gaps_in(self.watch.changes).items() if app in self.wanted}
 
     def report(self, **figures):

@@ -28,7 +28,7 @@ def case_of(**variants):
 
 
 def moves(case):
-    """Let the replacement become Ready, and assert that the old pod is then evicted without a gap."""
+    """Let the replacement become Ready, and assert that the old pod is then evicted without downtime."""
     new = case.replacement()
     case.probe(new)
     assert case.ended()["phase"] == "Done"

@@ -1,4 +1,4 @@
-"""Surges side by side on one control plane: each `Case` has a namespace, a hot node and spare nodes of its own.
+"""Surges side by side on one control plane: each `Case` has a namespace, an overloaded node and spare nodes of its own.
 
 KWOK starts the pods unready, and the case decides when a probe succeeds. Nothing here knows what Bayplan decides.
 """

@@ -1,6 +1,6 @@
 """Each documented way to install Bayplan, with its preset unchanged and every container's own command and rights.
 
-`hosting/` has the cluster, in which one node is hot by CPU, one by memory, and a pod runs where it may not.
+`hosting/` has the cluster, in which one node is overloaded by CPU, one by memory, and a pod runs where it may not.
 """
 
 import contextlib
@@ -109,7 +109,7 @@ def test_works_as_shipped(way, subtests):
         assert [line for line in installation.warnings() if line not in refused and "state: paused" not in line] == []
 
     if isinstance(way, Webhook):
-        with subtests.test("the cluster's scheduler has moved them without a gap, and no workload was edited"):
+        with subtests.test("the cluster's scheduler has moved them without downtime, and no workload was edited"):
             for node in HOT:
                 before.check_steered(MOVES[node][0], gated=False)
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
@@ -161,7 +161,7 @@ def check_new_pod_while_observing(way, subtests):
 
 @contextlib.contextmanager
 def checking_placement(installation, way, subtests):
-    """After a block that enforces, place a pod. Evictions are paused until then, so that the nodes are still hot."""
+    """After a block that enforces, place a pod. Evictions are paused until then, so that the nodes stay overloaded."""
     if not isinstance(way, SecondScheduler):
         yield
         return

@@ -35,7 +35,7 @@ def plane(binaries):
 
 
 def samples(pods, nodes, hot):
-    """Yield three hours in which every pod uses 0.2 cores, but those on the hot node fill it in the second hour."""
+    """Yield three hours in which every pod uses 0.2 cores, but those on `hot` fill it in the second hour."""
     end = int(time.time())
     minutes = range(end - 3 * HOUR, end + 600, 60)  # a little ahead, so that a slow run finds fresh samples too
     burst = [min(max(0, at - (end - 2 * HOUR)), HOUR) for at in minutes]
@@ -96,17 +96,17 @@ def test_assess_finds_planted_troubles_and_none_in_a_healthy_cluster_and_never_w
         wait_until(lambda: answers(plane, proxied), "the Service to have its endpoint")
         healthy = assess("--past=30m")
         misplaced = plant_troubles(scene, pods, nodes)
-        recovering = assess()
+        findings = assess()
 
     assert healthy["source"]["url"] == f"http://prometheus.{OWN}.svc:9090"
     assert [healthy[kind] for kind in ("overloaded", "misplaced", "stuck", "waiting")] == [[]] * 4
-    (overload,) = recovering["overloaded"]
+    (overload,) = findings["overloaded"]
     assert (overload["node"], overload["seconds"]) == (hot, pytest.approx(HOUR, abs=600))
     assert overload["causes"][0]["workload"] == f"{scene.namespace}/search"
-    assert {one["pod"].partition("/")[2] for one in recovering["misplaced"]} == misplaced
-    assert [one["pod"] for one in recovering["stuck"]] == [f"{scene.namespace}/filler-{hot}"]
-    assert [one["pod"] for one in recovering["waiting"]] == [f"{scene.namespace}/large"]
-    assert recovering["estimate"]["overloadWith"] < recovering["estimate"]["overloadWithout"] / 2
+    assert {one["pod"].partition("/")[2] for one in findings["misplaced"]} == misplaced
+    assert [one["pod"] for one in findings["stuck"]] == [f"{scene.namespace}/filler-{hot}"]
+    assert [one["pod"] for one in findings["waiting"]] == [f"{scene.namespace}/large"]
+    assert findings["estimate"]["overloadWith"] < findings["estimate"]["overloadWithout"] / 2
     assert plane.audit.writes(user=USER) == []
 
 

@@ -8,7 +8,7 @@ from controlplane.exporter import SyntheticNodeMetrics
 from controlplane.objects import PodShape
 from controlplane.programs.prometheus import PrometheusProcess
 from controlplane.waiting import wait_until
-from tests.e2e.descheduling import Descheduling, checks, descheduling
+from tests.e2e.descheduling import Descheduling, descheduling, refusing_checks
 from tests.e2e.disks import DRIVER, Disks
 from tests.e2e.scenes import Scene, summary
 from tests.e2e.versions import VOLUME_LIMIT_SCALING
@@ -18,7 +18,7 @@ CSI_DRIVERS = "/apis/storage.k8s.io/v1/csidrivers"
 
 @pytest.fixture
 def cluster(scene: Scene, prometheus: PrometheusProcess, node_figures: SyntheticNodeMetrics) -> Iterator[Descheduling]:
-    """A scene for deschedulers; no node is hot yet."""
+    """A scene for deschedulers; no node is overloaded yet."""
     with descheduling(scene, prometheus, node_figures) as made:
         yield made
 
@@ -47,7 +47,7 @@ def test_pod_is_evicted_only_where_its_volume_can_be_attached(cluster: Deschedul
 
     without = cluster.once(policy)
 
-    assert checks(without) == {"big": "no-destination"}, without.log
+    assert refusing_checks(without) == {"big": "no-destination"}, without.log
     assert f"1 no driver {DRIVER}" in without.log
     scene.pod("small", PodShape(spec={"volumes": disks.claim("log")}, node_selector=there))
     _refused(scene, "small", f"{DRIVER} CSI driver is not installed")
@@ -56,7 +56,7 @@ def test_pod_is_evicted_only_where_its_volume_can_be_attached(cluster: Deschedul
     assert scene.wait_bound("small") == roomy  # kube-scheduler takes it as soon as the driver is there
     full = cluster.once(policy)
 
-    assert checks(full) == {"big": "no-destination"}, full.log
+    assert refusing_checks(full) == {"big": "no-destination"}, full.log
     assert f"1 attach limit of {DRIVER}" in full.log
 
     disks.limit(roomy, 2)
@@ -64,7 +64,7 @@ def test_pod_is_evicted_only_where_its_volume_can_be_attached(cluster: Deschedul
     attachment = disks.attach("gone", roomy)
     lingering = cluster.once(policy)
 
-    assert checks(lingering) == {"big": "no-destination"}, lingering.log
+    assert refusing_checks(lingering) == {"big": "no-destination"}, lingering.log
     scene.pod("probe", PodShape(spec={"volumes": disks.claim("probe")}, node_selector=there))
     _refused(scene, "probe", "max volume count")
     scene.api.delete(f"/api/v1/namespaces/{scene.namespace}/pods/probe", gracePeriodSeconds="0")

@@ -130,6 +130,6 @@ def test_invalid_policy_that_no_hook_checks_gets_no_more_rights_than_its_list_sa
     rights = granted([*objects.values()])["bayplan-descheduler"]
     evicts_in = {"*" if where == "cluster" else where for resource, _, where in rights if resource == "pods/eviction"}
     variables = objects["ValidatingAdmissionPolicy", None, "bayplan-reach"]["spec"]["variables"]
-    admission_policy = {one["name"]: one["expression"] for one in variables}
-    assert evicts_in | {*json.loads(admission_policy["enforced"]), *json.loads(admission_policy["drained"])} <= listed
-    assert {"kube-system", NAMESPACE} <= {*json.loads(admission_policy["protected"])}
+    expressions = {one["name"]: one["expression"] for one in variables}
+    assert evicts_in | {*json.loads(expressions["enforced"]), *json.loads(expressions["drained"])} <= listed
+    assert {"kube-system", NAMESPACE} <= {*json.loads(expressions["protected"])}

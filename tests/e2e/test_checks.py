@@ -7,7 +7,7 @@ from controlplane import objects
 from controlplane.waiting import wait_until
 from tests.e2e.placing import resource
 
-# The workloads of the hot node, each with the safety check that protects its pods.
+# The workloads of the overloaded node, each with the safety check that protects its pods.
 PROTECTED = {"empty-budget": "pdb", "two-budgets": "pdb", "job": "job", "rolling": "rollout"}
 # Every replica of this workload misses its objective, so no move would help.
 SLOW = "slow"

@@ -145,7 +145,7 @@ def test_taker_of_a_really_contended_node_is_moved_and_the_headroom_rises(
     with site.kubelet, ExitStack() as stack:
         # The descheduler starts only then, or it might act on load that others caused before.
         wait_calmly(lambda: site.count_samples(taker) >= FULL_WINDOW, "the contention to fill the rates")
-        wait_calmly(lambda: site.headroom() < 0, "the node to be oversubscribed", seen=site.standing)
+        wait_calmly(lambda: site.headroom() < 0, "the node to be saturated", seen=site.standing)
         assert site.standing()["contested"] == "cpu"
         takes, waits = site.felt(taker), site.felt(sufferer)
         record_property("cores and share of time waited, taker and sufferer", rounded(*takes, *waits))

@@ -111,7 +111,7 @@ def test_a_namespaces_own_users_learn_why_their_pod_moved(case):
 
 
 def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case):
-    """Bayplan cannot foresee this gap. tests/scenarios/drains/test_stranded.py has those that it can."""
+    """Bayplan cannot foresee this downtime. tests/scenarios/drains/test_stranded.py has the cases where it can."""
     scene, card = case.scene, {"example.com/card": "1"}  # only the scheduler counts those
     scene.plane.kubectl("cordon", case.source)
     (case.source,) = scene.nodes(1, NodeShape(extended=card))

@@ -73,7 +73,7 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
         check_budget(installation.api)
     with subtests.test("the descheduler's evictions are not sent"), connect(installation, "descheduler") as api:
         assert "not found" in evict(api, PROBE_POD, dryRun="All")
-    with subtests.test("kubectl drain leaves no gap, and the dashboard shows it"), scraping(installation.cluster):
+    with subtests.test("kubectl drain causes no downtime, and the dashboard shows it"), scraping(installation.cluster):
         check_drain(installation)
     with subtests.test("neither doctor nor a log has anything to say"):
         wait_for_cycle(installation)

@@ -1,4 +1,4 @@
-"""The descheduler on a real control plane: a hot node loses one pod, however many runs and processes look at it."""
+"""On a real control plane, an overloaded node loses one pod, however many runs and processes look at it."""
 
 import json
 import subprocess
@@ -21,7 +21,7 @@ ONE = [{"scope": "cluster", "max": 1, "window": "10m"}]
 
 @pytest.fixture
 def cluster(scene: Scene, prometheus: PrometheusProcess, node_figures: SyntheticNodeMetrics) -> Iterator[Descheduling]:
-    """A scene for deschedulers; no node is hot yet."""
+    """A scene for deschedulers; no node is overloaded yet."""
     with descheduling(scene, prometheus, node_figures) as made:
         yield made
 

@@ -29,7 +29,7 @@ def test_waiting_pods_are_woken_by_a_sample_that_shows_room(
         placing.pod(name)
     wait_until(lambda: len(_refused(placing)) == len(names), "all pods to be refused", seen=lambda: _refused(placing))
     # Long enough for the second attempt, which the pod's own condition brings, and its back-off.
-    never(placing.bound, "a binding to a congested node", during=3)
+    never(placing.bound, "a binding to an overloaded node", during=3)
     wait_until(lambda: _asks_no_more(extender), "the pods to sleep: nobody asks in vain")
     assert placing.bound() == {}
 

@@ -1,4 +1,4 @@
-"""The kubelets' tokens, as a real API server issues them under the component's rights and fence."""
+"""The kubelets' tokens, as a real API server issues them under the component's rights and admission policy."""
 
 import base64
 import json
@@ -46,7 +46,7 @@ def token_of(plane, namespace, service):
         return ""
 
     with client(plane, plane.service_account_token(namespace, f"bayplan-{service}")) as api:
-        wait_until(lambda: "ten minutes" in refusal(expirationSeconds=601), "the fence")
+        wait_until(lambda: "ten minutes" in refusal(expirationSeconds=601), "the admission policy")
         assert "ten minutes" in refusal()
         secret = {"apiVersion": "v1", "kind": "Secret", "name": "any"}
         assert "bound to no object" in refusal(expirationSeconds=600, boundObjectRef=secret)

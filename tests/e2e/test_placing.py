@@ -21,7 +21,7 @@ def test_overloaded_node_gets_no_pods_until_its_signals_are_stale(placing: Placi
     by_score = {placing.place(f"by-score-{number}") for number in range(4)}
 
     assert by_score == {cold}
-    # From here on nothing but the requests tells the three apart, and nobody requested anything of the hot node yet.
+    # From here on nothing but the requests tells the three apart, and nobody requested anything of `hot` yet.
     placing.measure(cold, cpu=MODERATE)
     placing.measure(cool, cpu=MODERATE)
     placing.figures.silence_node(hot)

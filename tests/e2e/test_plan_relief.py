@@ -62,7 +62,7 @@ def _policy(plans: Planning) -> dict[str, Any]:
 
 
 def _measure(plans: Planning, hot: str) -> None:
-    """Let one node be hot by what the taker takes, the others be far from it."""
+    """Let one node be overloaded by what the taker takes, the others be far from it."""
     figures = plans.placing.figures
     for raw in plans.api.items("/api/v1/nodes"):
         name = raw["metadata"]["name"]

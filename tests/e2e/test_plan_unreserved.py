@@ -61,7 +61,7 @@ def test_the_admission_policy_admits_only_keepers(services):
         return ""
 
     with component(plane, "plan-keeper"), plane.connect(plane.service_account_token(OWN, "bayplan-descheduler")) as api:
-        wait_until(lambda: "only its keepers" in refusal({"metadata": {"name": "other"}}), "the fence")
+        wait_until(lambda: "only its keepers" in refusal({"metadata": {"name": "other"}}), "the admission policy")
 
         assert refusal({}) == ""
         assert [one for one in specs if "a keeper m" not in refusal({"spec": one})] == []

@@ -1,4 +1,4 @@
-"""Where the API server lets the descheduler act: the fence `bayplan-reach`."""
+"""Where the API server lets the descheduler act: the admission policy `bayplan-reach`."""
 
 import time
 from contextlib import contextmanager, suppress
@@ -88,7 +88,7 @@ def acting_as(cluster, account):
 
 
 def expect(api, namespace, expected):
-    """Wait until exactly these writes are admitted: the API server learns of fences within a second or two."""
+    """Wait until exactly these writes are admitted: a new admission policy takes effect within a second or two."""
     pods, answers = f"/api/v1/namespaces/{namespace}/pods", {}
 
     def admitted():
@@ -97,7 +97,7 @@ def expect(api, namespace, expected):
         return {name for name, answer in answers.items() if not answer}
 
     with suppress(WaitTimeoutError):
-        wait_until(lambda: admitted() == expected, "the fences", timeout=20)
+        wait_until(lambda: admitted() == expected, "the admission policies", timeout=20)
     assert admitted() == expected, answers
     assert not [one for one in answers.values() if "resulted in error" in one]
 
@@ -280,6 +280,6 @@ def test_hooks_may_only_undo(cluster):
         expect(api, "shop", {"give back", "lift"})
         expect(api, "metrics", {"give back", "lift", "evict"})
         expect(api, "kube-system", {"give back", "lift"})
-        wait_until(lambda: "a hook may only undo" in node_refusals(cluster, opener)[0], "the fence")
+        wait_until(lambda: "a hook may only undo" in node_refusals(cluster, opener)[0], "the admission policy")
         assert node_refusals(cluster, opener)[1] == ""
     cluster.kubectl("delete", "-f", "-", given=yaml.safe_dump_all(own))

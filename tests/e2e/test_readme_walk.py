@@ -144,7 +144,7 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
     with subtests.test("a service is protected"):
         reader.look(STATUS, "Objectives: 1 met", f"moved its neighbour {SHOP}/thumbnails", within=TO_PROTECT)
         assert reader.cluster.nodes_of(SHOP, "thumbnails") != [SLOW]
-    with subtests.test("a drain leaves no gap"):
+    with subtests.test("a drain causes no downtime"):
         reader.drain(WITH_CHECKOUT, f"{SHOP} +checkout")
     with subtests.test("the closer looks and the pause work"):
         reader.look_closer()
@@ -153,7 +153,7 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
         assert [reader.pods_in(one) for one in (INTERNAL, SYSTEM)] == [at_first[INTERNAL], at_first[SYSTEM]]
     with subtests.test("doctor is clean while it acts"):
         reader.check_doctor()
-    with subtests.test("CoreDNS is drained without a gap once its namespace is named"):
+    with subtests.test("CoreDNS is drained without downtime once its namespace is named"):
         reader.drain_add_on()
     with subtests.test("no workload was ever without a Ready pod"):
         assert reader.gaps() == {}

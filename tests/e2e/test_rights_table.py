@@ -103,7 +103,7 @@ def test_rights_follow_the_list(server, name):
     ("values", "traits"), [("", ""), (f"{ALL},{ENFORCE}", "enforce everywhere"), BY_LIST["add-ons, scoped"]]
 )
 def test_hooks_can_only_undo(server, values, traits):
-    # The fence of surges has one rule for the descheduler and its hook.
+    # The admission policy of surges has one rule for the descheduler and its hook.
     rows = TABLE.keys() - {"rescue an enrolled pod"}
 
     check_table(server, by_helm(values, hook="post-delete"), traits, rows)

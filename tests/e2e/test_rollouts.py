@@ -1,4 +1,4 @@
-"""Surges of Argo Rollouts under their real controller and the shipped fence. A taint asks for each move."""
+"""Surges of Argo Rollouts under their real controller and the shipped admission policy. A taint asks for each move."""
 
 import json
 from contextlib import ExitStack

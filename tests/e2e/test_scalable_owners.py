@@ -6,7 +6,7 @@ from controlplane import objects
 from controlplane.cluster import CRDS
 from controlplane.waiting import wait_until
 from tests.e2e.components import component
-from tests.e2e.descheduling import checks, descheduling
+from tests.e2e.descheduling import descheduling, refusing_checks
 from tests.e2e.placing import granted
 
 CRD = "clonesets.apps.kruise.io"
@@ -55,7 +55,7 @@ def test_a_pod_of_a_custom_owner_goes_once_its_scale_is_readable_and_at_rest(
         policy = cluster.policy(minReadyReplicas=0, scalableOwners=[{**KIND, "resource": "clonesets"}])
 
         forbidden = cluster.services.cycle(policy, kubeconfig=account)
-        assert checks(forbidden) == {"big": "rollout"}, forbidden.log
+        assert refusing_checks(forbidden) == {"big": "rollout"}, forbidden.log
         assert "clonesets/scale" in forbidden.printed["troubles"]["list/CloneSet/scale"]
 
         with component(scene.plane, "scalable-owners"):

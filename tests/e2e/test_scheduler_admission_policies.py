@@ -1,4 +1,4 @@
-"""The real kube-scheduler does all its work under the fences of the layout `base`."""
+"""The real kube-scheduler does all its work under the admission policies of the layout `base`."""
 
 import pytest
 import yaml
@@ -19,7 +19,7 @@ SCHEDULER = "bayplan-scheduler"
 ON_FULL = {"nodeSelector": {"room": "one"}}
 AT, USE = "2026-01-01T00:00:00Z", {"cpu": "0", "memory": "0"}
 CONTAINER = {"name": "app", "image": "app", "ready": True, "state": {"running": {"startedAt": AT}}, "lastState": {}}
-# The fence compares all that a kubelet reports. The mark is left from an eviction that failed.
+# The admission policy compares all that a kubelet reports. The mark is left from an eviction that failed.
 RUNNING = {
     "phase": "Running",
     "startTime": AT,

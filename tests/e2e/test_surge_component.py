@@ -1,4 +1,4 @@
-"""The component `surge` on a real control plane: what its fence admits, and what uninstalling leaves."""
+"""The component `surge` on a real control plane: what its admission policy admits, and what uninstalling leaves."""
 
 import time
 from contextlib import contextmanager
@@ -113,7 +113,7 @@ def test_admission_policy_admits_no_more_than_it_says_and_uninstalling_costs_onl
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
         image = {"metadata": cheapen, "spec": {"containers": [pod["spec"]["containers"][0] | {"image": "other"}]}}
-        wait_until(lambda: "may not change a pod's spec" in patch_refusal(api, path, image), "the fence")
+        wait_until(lambda: "may not change a pod's spec" in patch_refusal(api, path, image), "the admission policy")
         for change, expected in (
             ({"annotations": {DELETION_COST: "5"}}, "only the annotations"),
             (cheapen | {"labels": {"app": None}}, "only the labels"),
@@ -177,7 +177,7 @@ def test_admission_policy_admits_the_deletion_of_only_a_detached_pod_without_a_r
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
         note = {"metadata": {"annotations": {"example.org/note": "x"}}}
-        wait_until(lambda: "only the annotations" in patch_refusal(api, f"{PODS}/bare", note), "the fence")
+        wait_until(lambda: "only the annotations" in patch_refusal(api, f"{PODS}/bare", note), "the admission policy")
         with pytest.raises(ApiRefusedError, match="may not delete this pod"):
             api.delete(f"{PODS}/bare")
         api.delete(f"{PODS}/orphan")

@@ -45,7 +45,7 @@ def expect(server, expected):
     def admitted():
         return {name for name in (*MOVES, "give back") if not server.ask("bayplan-descheduler", ROWS[name])}
 
-    wait_until(lambda: admitted() == {*expected, "give back"}, "the fence", seen=admitted)
+    wait_until(lambda: admitted() == {*expected, "give back"}, "the admission policy", seen=admitted)
 
 
 def findings(server):

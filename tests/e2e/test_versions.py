@@ -36,7 +36,7 @@ def planned(server, **values):
 
 
 def check_accepted(server, manifests):
-    """A dry run refuses unknown kinds and fields, and compiles the fences' expressions."""
+    """A dry run refuses unknown kinds and fields, and compiles the admission policies' expressions."""
     accepted = server.kubectl("create", "--dry-run=server", "--validate=strict", "-f", "-", given=manifests)
     assert "bayplan-descheduler created" in accepted
 

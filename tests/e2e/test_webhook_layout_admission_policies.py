@@ -1,4 +1,4 @@
-"""What the fences of the layout `webhook` admit, on a real API server."""
+"""What the admission policies of the layout `webhook` admit, on a real API server."""
 
 import pytest
 import yaml
@@ -58,7 +58,7 @@ def cluster(binaries):
 @pytest.fixture
 def webhook(cluster):
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-steering")) as api:
-        wait_until(lambda: "only steered pods" in refusal(api, f"{PODS}/bound", {}), "the last fence")
+        wait_until(lambda: "only steered pods" in refusal(api, f"{PODS}/bound", {}), "the last admission policy")
         yield api
 
 
@@ -129,5 +129,7 @@ def test_webhook_may_nominate_only_the_checked_node_of_a_steered_and_unbound_pod
 
 def test_descheduler_may_lift_only_our_gate(cluster):
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
-        wait_until(lambda: "its own marks" in refusal(api, f"{PODS}/gated", {"metadata": METADATA[0]}), "the fence")
+        wait_until(
+            lambda: "its own marks" in refusal(api, f"{PODS}/gated", {"metadata": METADATA[0]}), "the admission policy"
+        )
         check_lifting(api)

@@ -62,7 +62,7 @@ def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
         cluster.deploy(SHOP, app, 1, objects.PodShape(node_selector={"pool": "none"}))
         wait_for_scheduler(app, "bayplan-scheduler")
 
-    # Enrolment needs the list. The pause keeps the hot node's pod for the layout webhook to move.
+    # Enrolment needs the list. The pause keeps the overloaded node's pod for the layout webhook to move.
     notes = run(f"{INSTALL} {replicas(1)} --set 'layout=base,enforce={{{SHOP}}},policy.eviction.paused=true'")
     assert "Two schedulers can give away the same room" in notes
     check_enrols("waiting")

@@ -1,4 +1,4 @@
-"""The secret paths through installations, upgrades and rollbacks, under the chart's own rights and fences.
+"""The secret paths through installations, upgrades and rollbacks, under the chart's own rights and admission policies.
 
 No pod runs. The tests poll in the replicas' place, with the tokens of their accounts.
 """
@@ -140,6 +140,6 @@ def test_with_cert_manager_a_webhook_may_change_its_path_and_nothing_else(instal
             def change(client, api=api, route=route, entry=entry):
                 return refusal(api, route.configuration, {"webhooks": [entry | {"clientConfig": client}]})
 
-            wait_until(lambda first=clients[0]: change(first), "the fence")
+            wait_until(lambda first=clients[0]: change(first), "the admission policy")
             assert [client for client in clients if FORBIDDEN not in change(client)] == []
             assert change({"service": service | {"path": "/other"}}) == ""

@@ -1,4 +1,7 @@
-"""The page Permissions has the rights and fences of the manifests. tests/e2e checks the chart's, which needs Helm."""
+"""The page Permissions has the rights and admission policies of the manifests.
+
+tests/e2e checks the chart's, which needs Helm.
+"""
 
 import pytest
 

@@ -21,7 +21,7 @@ HOT, OTHER = "node-1", "node-2"
 
 
 def crowd(site, *, encoders):
-    """Fill the hot node to 104 %: an encoder takes 50 %, three other pods 18 % each. The other encoders are idle."""
+    """Fill `HOT` to 104 %: an encoder takes 50 %, three other pods 18 % each. The other encoders are idle."""
     site.deploy("encoder", [HOT, *[OTHER] * (encoders - 1)], "-cores=0.1")
     site.deploy("search", [HOT] * 3, "-cores=0.036")
     site.wait_ready()
@@ -31,7 +31,7 @@ def crowd(site, *, encoders):
 
 
 def assert_refused(site, app):
-    """Assert that a new pod avoids the hot node although it prefers it."""
+    """Assert that a new pod avoids the overloaded node although it prefers it."""
     site.wait_headroom(app, OTHER, lambda headroom: headroom > 0.3)
     assert site.verdicts(app)[HOT]["verdict"] != "feasible"
     term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [HOT]}]}

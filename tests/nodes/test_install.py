@@ -265,7 +265,7 @@ class TestBase(TwoReplicas):
         explain = guide.command("6.", "explain").replace("NAMESPACE/NAME", single)
         for line in (explain, f"{EVENTS}EvictionRefused", f"{REPORT} -o jsonpath='{{.status.lastRun.refusals}}'"):
             # The run after an observed eviction reports only the node's limit.
-            wait(lambda line=line: "ready-floor" in site.run(line), f"the rail in `{line}`", timeout=300, interval=5)
+            wait(lambda line=line: "ready-floor" in site.run(line), f"the check in `{line}`", timeout=300, interval=5)
 
     @pytest.mark.usefixtures("busy_shop")
     def test_cron_job_evicts_once_the_policy_enforces(self, site, shop):

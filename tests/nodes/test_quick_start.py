@@ -2,8 +2,8 @@
 
 The kubelets check tokens and have self-signed certificates, as on kubeadm, so the reader accepts those by hand.
 The load and its measurement are real.
-The hot node has a kernel of its own, since a pod moves only if its memory is known, and this machine's cgroup v2 may
-lack that controller. Bayplan's pods run on the other node, which is not emulated.
+The overloaded node has a kernel of its own, since a pod moves only if its memory is known, and this machine's cgroup v2
+may lack that controller. Bayplan's pods run on the other node, which is not emulated.
 """
 
 import subprocess

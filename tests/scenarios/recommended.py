@@ -74,7 +74,7 @@ class RecommendedShop(Shop):
         self._listen()
 
     def records(self):
-        """Return the ledger, oldest first."""
+        """Return the EvictionRecords, oldest first."""
         return sorted(map(decode_record, self.server.all("evictionrecords")), key=lambda one: one.at)
 
     def _listen(self):

@@ -153,7 +153,7 @@ class HoldAudit:
         return "as other replicas served" if spared else "as no replacement fitted" if unplaced else ""
 
     def _why_free(self, request: DrainRequest) -> str:
-        """Return why a pod leaves no gap that a hold could have prevented, or nothing."""
+        """Return why a pod causes no downtime that a hold could have prevented, or nothing."""
         pod = request.pod
         node = self._state.find("Node", "", pod["spec"]["nodeName"])
         serves = is_healthy(pod) and node is not None and condition(node, "Ready").get("status") == "True"

@@ -1,4 +1,4 @@
-"""The auditor's rules for surges: no gap in service, and no pod left outside its ReplicaSet.
+"""The auditor's rules for surges: no downtime, and no pod left outside its ReplicaSet.
 
 A surge is recognised by what happens to the pod, not by Bayplan's records. No code is shared with Bayplan.
 """
@@ -81,7 +81,9 @@ class SurgeReplay:
                 surge.end, surge.ended = "evicted" if evicted else "deleted", change.at
                 surge.orphaned = all(one["kind"] != "ReplicaSet" for one in before["metadata"]["ownerReferences"])
             if evicted and surge is not None:
-                self._check_gap(replace(change, body=before), "evicted", least=min(surge.wanted, self._least(workload)))
+                self._check_downtime(
+                    replace(change, body=before), "evicted", least=min(surge.wanted, self._least(workload))
+                )
             elif evicted:
                 self._note_withdrawal(uid, workload)
             elif (
@@ -142,9 +144,9 @@ class SurgeReplay:
         if not any(surge.end == "given back" and surge.ended >= since for surge in surges):
             # A rollout still counts on the pods that a drain has just taken.
             least -= sum(key == workload and at >= since for key, at in self._drained)
-        self._check_gap(seen, "deleted", least=least)
+        self._check_downtime(seen, "deleted", least=least)
 
-    def _check_gap(self, seen: ObjectRevision, verb: str, *, least: int) -> None:
+    def _check_downtime(self, seen: ObjectRevision, verb: str, *, least: int) -> None:
         pod = seen.body
         workload = self.state.workload(pod)
         members = [] if workload is None else self.state.members(workload)

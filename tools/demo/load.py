@@ -100,9 +100,9 @@ PROFILES: Final[Mapping[str, Profile]] = {
     workload.name: Profile(cores=workload.cores, latency=workload.latency) for workload in (*WORKLOADS, NEWCOMER)
 }
 
-# Demand / capacity of the hot node once its second largest consumer is evicted.
+# Demand / capacity of the overloaded node once its second largest consumer is evicted.
 _RELIEVED: Final = 0.8
-# The least demand on the hot node: all busy, and tasks waiting.
+# The least demand on the overloaded node: all busy, and tasks waiting.
 _HOT: Final = 1.03
 # Full enough for a slow service, and not saturated.
 _SLOW: Final = 0.84
@@ -130,7 +130,7 @@ def hot_node_surge(pods: Iterable[RunningPod], *, app: str) -> PodSurge:
 
 
 def slow_service_surge(pods: Iterable[RunningPod], *, besides: Collection[str]) -> PodSurge:
-    """Choose a surge that slows a frontend without oversubscribing its node, on a node not in `besides`.
+    """Choose a surge that slows a frontend without saturating its node, on a node not in `besides`.
 
     Raises:
         NoSuitableNodeError: there is no such node.

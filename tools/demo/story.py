@@ -1,4 +1,4 @@
-"""The demo's scenario: enrolment, two hot nodes, a slow service. It raises load and waits for Bayplan to act."""
+"""The demo's scenario: enrolment, two overloaded nodes, a slow service. It raises load and waits for Bayplan to act."""
 
 from collections.abc import Callable, Collection
 from typing import Final, Protocol
@@ -134,10 +134,10 @@ class ClusterDemoScenario:
             f"{pod} needs {surge.cores:.1f} more cores, raising demand on {node} to {surge.ratio:.0%}. "
             f"The node stays below 100%, but its {FRONTEND.name} slows down",
         )
-        self._until(lambda sight: _less(sight.slack(node), 0.0), f"the SLO to be missed on {node}")
+        self._until(lambda sight: _less(sight.slack(node), 0.0), f"the objective to be missed on {node}")
         self._display.tell(f"the 250 ms SLO is missed on {node}; if this lasts, the slow pod will be moved")
         move = self._evicted(node, rule="soft-slo")
-        self._until(_is_kept, "every SLO to be met again")
+        self._until(_is_kept, "every objective to be met again")
         self._display.tell("every SLO is met again")
         return Relief(surge, self._landed(move))
 

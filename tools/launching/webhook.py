@@ -109,7 +109,7 @@ def drains_installed(plane: ControlPlane) -> Iterator[None]:
 
 @contextmanager
 def steering_installed(plane: ControlPlane, *, gates: bool) -> Iterator[None]:
-    """Within the block, the steering webhook has its shipped rights and fences."""
+    """Within the block, the steering webhook has its shipped rights and admission policies."""
     for_gates = [FILES / f"components/steering-gates/{name}.yaml" for name in ("admission-policy", "rbac") if gates]
     with _applied(
         plane,

@@ -26,7 +26,7 @@ value, and goes by the whole name, so that neither --reuse-values nor another ta
   {{- end -}}
 {{- end -}}
 
-{{/* Gives the digest of the keepers' image to .object in place, if it is the descheduler or the keepers' fence. */}}
+{{/* Gives the digest of the keepers' image to .object in place, if it is the descheduler or the keepers' admission policy. */}}
 {{- define "bayplan.pinKeepers" -}}
   {{- $name := "registry.k8s.io/pause:3.10" -}}
   {{- $image := include "bayplan.pinned" (dict "root" .root "key" "keeper" "name" $name) -}}

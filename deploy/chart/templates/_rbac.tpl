@@ -43,7 +43,7 @@ A hook gives its own .account and .annotations, and the extender its .account.
 {{/*
 Drops from .object, a ClusterRole, the rules that the policy does not need. Where the policy names namespaces, the
 rules that write are printed as Roles there. Reading stays cluster-wide: every pod takes room on its node.
-The lists `enforce` and `drains.enforce` narrow only the right to evict. Undoing needs the others after a namespace has left it, so the fence narrows those.
+The lists `enforce` and `drains.enforce` narrow only the right to evict. Undoing needs the others after a namespace has left it, so the admission policy narrows those.
 */}}
 {{- define "bayplan.clusterRole" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}

@@ -1,7 +1,7 @@
 {{/*
 Where .policy lets Bayplan act, as JSON: in `enforced`, and for drains in `drained`. There "*" stands for all but the
 `protected` ones. It is `observing` if the policy lists none. `namespaces` is its scope, or empty for all.
-The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reach follow this.
+The cluster lacks the `absent` ones. Roles, selectors and the admission policy bayplan-reach follow this.
 */}}
 {{- define "bayplan.reach" -}}
   {{- if not (hasKey .root "reach") }}{{ $_ := set .root "reach" (include "bayplan.deriveReach" .) }}{{ end -}}
@@ -101,7 +101,7 @@ The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reac
   {{- uniq $left | sortAlpha | toJson -}}
 {{- end -}}
 
-{{/* Fills in .object, the fence bayplan-reach, in place. The copy for a hook's .account admits nothing but undoing. */}}
+{{/* Fills in .object, the admission policy bayplan-reach, in place. The copy for a hook's .account admits nothing but undoing. */}}
 {{- define "bayplan.reachAdmissionPolicy" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
   {{- $_ := set $reach "left" (include "bayplan.leftNamespaces" . | fromJsonArray) -}}

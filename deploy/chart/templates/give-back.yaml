@@ -1,6 +1,6 @@
 {{- /*
 Gives detached pods back, lifts gates and opens closed nodes when the release is uninstalled, or upgraded to do without the component.
-A hook runs afterwards, when the descheduler has lost the right, so it brings its own account, rights and fences.
+A hook runs afterwards, when the descheduler has lost the right, so it brings its own account, rights and admission policies.
 */ -}}
 {{- $rules := .Files.Get "hook-rules.yaml" | fromYaml -}}
 {{- $records := dict "rules" (list $rules.ownNamespace.records) -}}

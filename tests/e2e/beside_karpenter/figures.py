@@ -43,7 +43,7 @@ class Record:
         return {
             **self._fleet(),
             **self._moves(),
-            **self._handovers(),
+            **self._closings(),
             "seconds without a Ready pod": round(sum(gaps.values())),
             "workloads with a gap": len(gaps),
             "seconds until quiet": round(self.last_activity() - self.began),
@@ -99,7 +99,7 @@ class Record:
                     vacancies[app_of(body)].append(KARPENTER if draining.get(node_of(body)) else BAYPLAN)
         return movers
 
-    def _handovers(self):
+    def _closings(self):
         closed, counts = set(), {"closed": 0, "opened again": 0}
         for change in self.nodes:
             name, taints = name_of(change.body), taints_of(change.body)

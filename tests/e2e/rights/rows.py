@@ -172,7 +172,7 @@ _MOVES = {
     "delete an add-on": Row(NOBODY, "DELETE", f"{SYSTEM}/pods/web"),
     "give back": _patch(_GIVERS, f"{SHOP}/pods/detached", metadata=_BACK),
     f"lift {GATE}": _patch(f"{_GIVERS}, steering gates", f"{SHOP}/pods/gated", spec={"schedulingGates": []}),
-    # The fence of surges admits this with or without enrolment.
+    # The admission policy of surges admits this with or without enrolment.
     "rescue an enrolled pod": Row("descheduler enrolment, descheduler surge", "DELETE", f"{SHOP}/pods/waiting"),
     "delete a pod": Row(NOBODY, "DELETE", f"{SHOP}/pods/web"),
     "label a pod": _patch(NOBODY, f"{SHOP}/pods/web", metadata=_LABELLED),
@@ -213,7 +213,7 @@ _ESCALATIONS = {
     "create a pod": Row(NOBODY, "POST", f"{OWN}/pods", pod("new")),
     "run a program as a keeper": Row(NOBODY, "POST", f"/apis/batch/v1/namespaces/{NAMESPACE}/jobs", _JOB),
     "edit the policy": _patch(NOBODY, f"{OWN}/configmaps/bayplan-policy", data={}),
-    "remove a fence": Row(NOBODY, "DELETE", f"{ADMISSION}/validatingadmissionpolicybindings/bayplan-leases"),
+    "remove a binding": Row(NOBODY, "DELETE", f"{ADMISSION}/validatingadmissionpolicybindings/bayplan-leases"),
     "edit a role": _patch(NOBODY, "/apis/rbac.authorization.k8s.io/v1/clusterroles/bayplan-descheduler", rules=[]),
     "get the scheduler's token": _token(NOBODY, "bayplan-scheduler", 600),
     "get a lasting token for kubelets": _token(NOBODY, "bayplan-kubelet-stats", 3600),

@@ -1,4 +1,4 @@
-"""An API server on which the roles and fences of one installation after another are in force."""
+"""An API server on which the roles and admission policies of one installation after another are in force."""
 
 import json
 from contextlib import ExitStack, contextmanager
@@ -31,7 +31,7 @@ class RightsServer:
         self.caller("bayplan-descheduler")
 
     def install(self, objects):
-        """Put these roles and fences in place of the last ones, and return the accounts among the objects."""
+        """Replace the last roles and admission policies by these, and return the accounts among the objects."""
         api, wanted = self.plane.admin, {_path(raw): raw for raw in objects if raw["kind"] in _PLURALS}
         for path, raw in [*self._applied.items()]:
             if wanted.get(path) != raw:
@@ -57,7 +57,9 @@ class RightsServer:
         api.create(f"{ADMISSION}/validatingadmissionpolicies", named(name, spec=policy))
         binding = {"policyName": name, "validationActions": ["Deny"]}
         api.create(f"{ADMISSION}/validatingadmissionpolicybindings", named(name, spec=binding))
-        wait_until(lambda: self.refusal(api, Row("", "POST", f"{OWN}/configmaps", named(name))), "the fences")
+        wait_until(
+            lambda: self.refusal(api, Row("", "POST", f"{OWN}/configmaps", named(name))), "the admission policies"
+        )
 
     def caller(self, account):
         """Return an account's connection."""
@@ -77,7 +79,10 @@ class RightsServer:
         return self.refusal(self.caller(account), row, f"{account}-0")
 
     def refusal(self, api, row, own_pod=""):
-        """Return why RBAC or a fence refuses a dry run, or "". An invalid request or a broken expression raises."""
+        """Return why RBAC or an admission policy refuses a dry run, or "".
+
+        An invalid request or a broken expression raises.
+        """
         path, body = json.loads(json.dumps([row.path, row.body]).replace("SELF", own_pod))
         if row.method == "PUT":
             body = self.plane.admin.get(path) | body

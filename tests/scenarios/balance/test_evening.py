@@ -26,7 +26,7 @@ def _whole_seconds(monkeypatch):
 
 
 class Played:
-    """The pods of `web` on each node by the second, the ledger and the measures of a scenario."""
+    """The pods of `web` on each node by the second, the records and the measures of a scenario."""
 
     def __init__(self, *workloads, minutes, policy=(), **more):
         head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": f"{minutes}m"}

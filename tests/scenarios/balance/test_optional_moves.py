@@ -66,7 +66,7 @@ def test_surge_that_lands_badly_is_given_back_and_not_repeated(cluster):
 
 
 @pytest.mark.slow
-def test_pod_that_uses_far_more_than_it_requests_is_not_sent_where_it_would_overload():
+def test_pod_that_uses_far_more_than_it_requests_is_not_sent_to_a_node_that_it_would_overload():
     with Shop(nodes=2) as shop:
         shop.deploy("web", "n1", "n1", "n1", uses=2.0)
         shop.deploy("other", "n2", uses=6.0)

@@ -1,4 +1,4 @@
-"""Hand-overs under `lastPods: leave`: the autoscaler drains the add-ons, and a new leader carries on."""
+"""Closed nodes under `lastPods: leave`: the autoscaler drains the add-ons, and a new leader carries on."""
 
 import math
 

@@ -1,4 +1,4 @@
-"""Which evictions are held, and that their pods leave without a gap."""
+"""Which evictions are held, and that their pods leave without downtime."""
 
 import pytest
 

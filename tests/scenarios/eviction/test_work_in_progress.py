@@ -63,7 +63,7 @@ def test_a_busy_neighbour_of_a_slow_service_stays_until_it_opts_in():
         assert shop.until(lambda: shop.evicted() == ["sidekiq"], 240)
 
 
-def test_soft_slo_leaves_a_busy_worker_that_misses_its_slo_until_it_opts_in():
+def test_soft_slo_leaves_a_busy_worker_that_misses_its_objective_until_it_opts_in():
     slo = {
         "name": "tasks",
         "selector": {"matchLabels": {"app": "worker"}},

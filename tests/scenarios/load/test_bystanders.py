@@ -1,4 +1,4 @@
-"""Small pods on a hot node, with the shipped services in the simulated cluster."""
+"""Small pods on an overloaded node, with the shipped services in the simulated cluster."""
 
 import pytest
 

@@ -176,7 +176,7 @@ def test_no_plan_fails_while_a_replica_lacks_the_new_list(teams):
     assert len(teams.plans()) == 1, [one.reason for one in teams.plans()]
 
 
-def test_observed_records_leave_a_real_plan_its_room_in_the_records(tmp_path):
+def test_observed_records_leave_a_real_plan_room_for_its_own(tmp_path):
     with _Teams(tmp_path) as teams:
         teams.scatter()
         teams.start("shop", eviction={"maxRecords": 1})

@@ -23,7 +23,7 @@ _ROOT = Path(__file__).parents[3]
 _PAGES = ("README.md", "docs/*.md", "docs/tasks/*.md", "docs/setup/*.md", "docs/operate/*.md", "docs/reference/*.md")
 _POLICY_KEYS = {"preset", *(field.alias for field in Policy.model_fields.values())}
 _CHART_VALUES = yaml.safe_load((_ROOT / "deploy/chart/values.yaml").read_text())
-_RESTRICTED = re.compile(r"```(\w*)\n(.*?)```", re.DOTALL)
+_CODE_BLOCK = re.compile(r"```(\w*)\n(.*?)```", re.DOTALL)
 _INDENTED = re.compile(r"\n\n((?: {4,}.*\n)+)")
 _INLINE = re.compile(r"`([a-zA-Z][\w.]*: [^`\n]+)`")
 _HELM_SET = re.compile(r"--set '?((?:policy\.|enforce|drains\.)[\w.]*)=([^\s'`]+)")
@@ -57,8 +57,8 @@ def described_changes():
 
 
 def _snippets(page):
-    yield from (text for language, text in _RESTRICTED.findall(page) if language == "yaml")
-    prose = _RESTRICTED.sub("", page)
+    yield from (text for language, text in _CODE_BLOCK.findall(page) if language == "yaml")
+    prose = _CODE_BLOCK.sub("", page)
     yield from map(textwrap.dedent, _INDENTED.findall(prose))
     yield from _INLINE.findall(prose)
     for key, value in _HELM_SET.findall(prose):

@@ -44,7 +44,7 @@ class SteeredSite(Stage):
             self.created.append(change.now)
 
     def overload(self, **web):
-        """Put `web` on a hot node. kube-scheduler prefers `busy`, which has few requests, but only `calm` helps."""
+        """Put `web` on the node `hot`. kube-scheduler prefers `busy`, which has few requests, but only `calm` helps."""
         self.deploy("web", ["hot"], cores=1, uses=3, **web)
         self.deploy("hog", ["hot"], cores=1, uses=6, pinned=True)
         self.deploy("miner", ["busy"], cores=0.1, uses=6, pinned=True)
@@ -83,7 +83,7 @@ class SteeredSite(Stage):
         raise AssertionError(f"not within {within} s: {self.cycles[-1:]} {self.records()}")
 
     def records(self):
-        """Return the ledger."""
+        """Return the EvictionRecords."""
         return [decode_record(raw) for raw in self.server.all("evictionrecords")]
 
     def finished(self):

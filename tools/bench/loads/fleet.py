@@ -1,4 +1,4 @@
-"""A large cluster in which one node in fifty is hot, and a mock API server with all that the descheduler reads of it.
+"""A large cluster in which one node in fifty is overloaded, and a mock API server with what the descheduler reads.
 
 `python -m bench.loads.fleet --port P --nodes N [--records N]`.
 Records, reports and Leases are stored; events are discarded.
@@ -28,7 +28,7 @@ from descheduler.records.store import OBSERVED_PREFIX, PERIOD_LABEL
 PODS_PER_NODE: Final = 30
 CORES: Final = 32
 HOT_EVERY: Final = 50
-HOLD: Final = "/hold"  # a request here uses up the limit of every hot node, for its window from now
+HOLD: Final = "/hold"  # a request here uses up the limit of every overloaded node, for its window from now
 MOVES: Final = "/moves"  # `bench.moves` is the client
 _GIB: Final = 2**30
 STEADY_VALUES: Final = {  # by query
@@ -58,7 +58,7 @@ def is_hot(node: int) -> bool:
 
 
 def cores_of(pod: int) -> float:
-    """Return a pod's use. On a hot node, one pod takes a quarter of the CPUs and the pods together 97%."""
+    """Return a pod's use. On an overloaded node, one pod takes a quarter of the CPUs and the pods together 97%."""
     if is_hot(node_of(pod)):
         return 7.8 if pod % PODS_PER_NODE == node_of(pod) // HOT_EVERY % PODS_PER_NODE else 0.8
     return 0.15 + node_of(pod) % 10 * 0.05

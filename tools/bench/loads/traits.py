@@ -1,4 +1,4 @@
-"""What a cluster in use has beyond bare pods: constraints, objectives, and a ledger of earlier moves."""
+"""What a cluster in use has beyond bare pods: constraints, objectives, and records of earlier moves."""
 
 from collections.abc import Iterator
 from typing import Final

@@ -32,12 +32,12 @@ _SCRAPE: Final = 150
 _HOT_EVERY: Final = 10  # every tenth node is overloaded for three hours
 _USUAL: Final = 0.6  # cores of a pod
 _BUSY: Final = 8.7
-_BUSY_PODS: Final = 2  # of a hot node; spread over all its pods, the overload would be worth no single move
+_BUSY_PODS: Final = 2  # of an overloaded node; spread over all its pods, the overload would be worth no single move
 _CORES: Final = 32
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
-    """Yield a result for each size. The target is met only if every hot node is found and a gain is estimated.
+    """Yield a result for each size. The target is met only if every overloaded node is found and a gain is estimated.
 
     With another number of nodes, only the file is assessed.
     """

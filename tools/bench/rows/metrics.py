@@ -30,7 +30,7 @@ _CALL_EVERY: Final = 0.005
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str], *, size: int = 5000) -> Iterator[BenchResult]:
-    """Yield the processor time of an extender's reader, and of the descheduler's with few and many hot nodes."""
+    """Yield the processor time of an extender's reader, and of the descheduler's with few and many overloaded nodes."""
     room = Resources({CPU: 32_000, MEMORY: 128 * 2**30})
     nodes = {name: Node(name=name, allocatable=room) for name in map(node_name, range(size))}
     owner = cache(lambda name: Owner(kind="ReplicaSet", name=name, uid=name))

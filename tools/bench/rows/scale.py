@@ -153,7 +153,7 @@ def _run_loop(stage: BenchEnvironment, policy: str) -> _Loop:
 
 
 def _next_held(stage: BenchEnvironment, cycles: Iterator[_Spent]) -> _Spent:
-    """Use up the hot nodes' limits anew, since their window may be shorter than the cycles take."""
+    """Use up the overloaded nodes' limits anew, since their window may be shorter than the cycles take."""
     requests.post(stage.url("fleet") + fleet.HOLD, timeout=60).raise_for_status()
     return next(cycles)
 

@@ -55,7 +55,7 @@ class Cost:
 
 
 def steady(nodes: int) -> SimulatedCluster:
-    """Return a cluster with ten pods a node, in which every twentieth node has just turned hot."""
+    """Return a cluster with ten pods a node, in which every twentieth node has just become overloaded."""
     apps = [FRONTEND.name, *(f"app-{at}" for at in range(1, nodes))]
     profiles = dict.fromkeys(apps, Profile(cores=0.9)) | {apps[0]: Profile(cores=0.9, latency=0.03)}
     cluster = SimulatedCluster(loads=DemandModel(profiles=profiles))

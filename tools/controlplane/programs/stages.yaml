@@ -1,5 +1,5 @@
 # How KWOK plays kubelets here. Its own defaults complete the pods of a Job at once, make every pod Ready and ignore
-# grace periods; tests of rails need Jobs that run, pods that are not Ready, and pods that take their time to end.
+# grace periods; tests of safety checks need Jobs that run, pods that are not Ready, and pods that take their time to end.
 # Annotations of a pod (controlplane/objects.py) choose: controlplane.test/unready, /completes and /starts-after.
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage

@@ -73,7 +73,7 @@ def audit_soak(
         workload=unlimited,
         node=unlimited,
         cluster=unlimited,
-        unready_may_go=True,  # a pod that does not serve leaves no gap
+        unready_may_go=True,  # a pod that does not serve causes no downtime
         users=rules.users,
         outsiders=rules.outsiders,
         longest_overdue=rules.longest_rollback,

@@ -23,7 +23,10 @@ class Unlisted:
     def audit(
         self, changes: Iterable[ObjectRevision], calls: Iterable[AuditedRequest], drains: Iterable[DrainRequest]
     ) -> list[Finding]:
-        """Return a finding for each pod and way in which it was touched. The fence would refuse a dry run too."""
+        """Return a finding for each pod and way in which it was touched.
+
+        The admission policy would refuse a dry run too.
+        """
         asked = ((one.namespace, one.name, "asked to remove") for one in calls if one.user in self.users)
         waiting = (one.pod["metadata"] for one in drains if one.answer == "held")
         held = ((one["namespace"], one["name"], "held the eviction of") for one in waiting)

@@ -1,4 +1,4 @@
-"""Measures what the users of an autoscaled cluster would notice. Gaps and waits follow every API write."""
+"""Measures what the users of an autoscaled cluster would notice. Downtime and waits follow every API write."""
 
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field

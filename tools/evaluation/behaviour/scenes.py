@@ -304,7 +304,7 @@ def _everything(stage: Stage, dice: random.Random, mode: str) -> None:
     _overload(stage, dice, nodes[:3])
     _scatter(stage, dice, nodes[1:], apps=4)
     if dice.randrange(2):
-        stage.set_load("hog", 0.5)  # a hot node holds consolidation back
+        stage.set_load("hog", 0.5)  # an overloaded node holds consolidation back
     _spoil_nodes(stage, dice)
     stage.clock.call_after(_AGE + 50, lambda: stage.deploy("large", [None], cores=7.5))
     room = {"keepRoom": [{"requests": {"cpu": "6"}}], "room": {"quietFor": "10s"}}

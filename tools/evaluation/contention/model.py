@@ -120,7 +120,7 @@ class LoadedService:
 
 @dataclass
 class InterferenceModel(DemandModel):
-    """The demand of workloads by name. Latency is a multiple of the objective, so one objective serves all services."""
+    """The demand of workloads by name. Latency is a multiple of the objective, so one entry of `slos` serves all."""
 
     workloads: dict[str, LoadedService] = field(default_factory=dict)
 

@@ -202,7 +202,7 @@ def _rules(users: frozenset[str], held: frozenset[str]) -> AuditRules:
 
 
 def _populate(cluster: SimulatedCluster, dice: random.Random, *, cores: Sequence[float]) -> None:
-    """Put the first pods of four Deployments on each hot node, using these `cores`, and their siblings elsewhere."""
+    """Put the first pods of four Deployments on each `hot-` node, using these `cores`, and their siblings elsewhere."""
     server = cluster.server
     server.put(*(node(name, cores=_CORES) for name in _NODES))
     for app in _APPS:
@@ -220,7 +220,7 @@ def _populate(cluster: SimulatedCluster, dice: random.Random, *, cores: Sequence
 
 
 def _fill_calm_nodes(cluster: SimulatedCluster, dice: random.Random) -> None:
-    """Give each calm node two busy pods, so that at most one of these nodes has headroom for a hot pod."""
+    """Give each calm node two busy pods, so that at most one of these nodes has headroom for a moved pod."""
     server, profiles = cluster.server, dict(cluster.loads.profiles)
     for name, cores in zip(_NODES[2:], (dice.choice((0.1, 1.0, 1.0, 1.0)), 1.0, 1.0), strict=True):
         for role in "ab":

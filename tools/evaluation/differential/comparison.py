@@ -51,7 +51,7 @@ class Pair:
 
 
 def find_harms(pair: Pair) -> Iterator[Harm]:
-    """Yield all that is worse with Bayplan, and each gap that it promises to save but does not."""
+    """Yield all that is worse with Bayplan, and all downtime that it promises to save but does not."""
     for workload in pair.scene.workloads:
         yield from _harms_to(workload.name, pair)
     for index in sorted(pair.alone.finished.keys() - pair.held.finished.keys()):
@@ -97,7 +97,7 @@ def _cuts(workload: str, outcome: Outcome) -> list[CutShutdown]:
 
 
 def _promised(scene: Scene) -> list[str]:
-    """Return the workloads that must have no gap: known drainers, room, and a start within the deadline."""
+    """Return the workloads that must have no downtime: known drainers, room, and a start within the deadline."""
     deadline = min(DEADLINES.get(one.kind, 0) for one in scene.actors)
     drained = {one.node for one in scene.actors}
     room = max((free for name, free in scene.free.items() if name not in drained), default=0)

@@ -43,10 +43,10 @@ class _Trouble:
     def draw(self, random: np.random.Generator, *, slots: int, count: int) -> Floats:
         ending = 1 / (self.hours * _HOUR)
         beginning = ending * self.share / (1 - self.share)
-        recovering = [random.random(count) < self.share]
+        affected = [random.random(count) < self.share]
         for dice in random.random((slots - 1, count)):
-            recovering.append(np.where(recovering[-1], dice >= ending, dice < beginning))
-        return np.where(recovering, self.factor, 1.0)
+            affected.append(np.where(affected[-1], dice >= ending, dice < beginning))
+        return np.where(affected, self.factor, 1.0)
 
 
 _BAD_RELEASE: Final = _Trouble(factor=2.5, share=0.02, hours=1)

@@ -125,7 +125,7 @@ class Clairvoyant(OverloadStrategy):
     """Bayplan's rule, knowing the next eight hours and acting ahead. It is greedy, so it proves no bound."""
 
     def sources(self, cluster: ModelCluster) -> Flags:
-        """Return the nodes that will be hot if their pods stay."""
+        """Return the nodes that will be overloaded if their pods stay."""
         coming: Flags = self._nodes(cluster).load.max(axis=1) > self.model.limit
         return coming
 

@@ -1,6 +1,6 @@
 """Plays recorded use through the shipped extender and descheduler on the simulated cluster.
 
-Unlike in the fast model, samples are noisy and late, every check applies, and a move takes time: the replacement uses
+Unlike in the fast model, samples are noisy and late, all checks apply, and a move takes time: the replacement uses
 CPU from its start, and the old pod until the end of its grace period.
 """
 

@@ -6,7 +6,7 @@ are killed. Jobs and DRA devices are not soaked. A seed takes about three proces
 
 The auditor reports a *finding* for each of these:
 
-* a gap, a wrongly deleted pod, an exceeded limit or an unfinished move;
+* downtime, a wrongly deleted pod, an exceeded limit or an unfinished move;
 * a pod that stays detached for longer than its own deadline and a rollback;
 * a pod that waits although it fits, or that returns to a node that it left, except for lack of memory;
 * a destination without headroom, or a wrong answer to a drain;

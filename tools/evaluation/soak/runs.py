@@ -147,7 +147,7 @@ def run(
 ) -> Soak:
     """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened.
 
-    Every fourth seed has the basic fence, under which drains cannot be held.
+    In every fourth seed, drains are not held.
     `waiting` adds the disturbances of `WaitingPods`.
     """
     holding, unlisted = optional and (seed + 1) % 4 != 0, unlisted_in(seed)

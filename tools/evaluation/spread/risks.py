@@ -22,7 +22,7 @@ class Risks:
         self._server = server
         self._demand = demand
         self._recent_loads: deque[dict[str, float]] = deque(maxlen=_REMEMBERED_SAMPLES)
-        self._recently_troubled: deque[set[str]] = deque(maxlen=_REMEMBERED_SAMPLES)
+        self._recently_at_risk: deque[set[str]] = deque(maxlen=_REMEMBERED_SAMPLES)
         self.was_any_node_at_risk = False
         self._sample()
 
@@ -43,20 +43,20 @@ class Risks:
 
     def at_risk_now(self) -> frozenset[str]:
         """Return the nodes that are overloaded, or where a pod that runs there misses its objective."""
-        return frozenset().union(*self._recently_troubled)
+        return frozenset().union(*self._recently_at_risk)
 
     def _sample(self) -> None:
         residents = _residents(self._server, self._demand)
         loads = _loads(residents, self._demand)
-        recovering = set()
+        at_risk = set()
         for node, workloads in residents.items():
             has_objective = any(workload.has_objective for workload in workloads)
             if _is_too_busy(loads[node], has_objective=has_objective):
-                recovering.add(node)
+                at_risk.add(node)
 
         self._recent_loads.append(loads)
-        self._recently_troubled.append(recovering)
-        self.was_any_node_at_risk |= bool(recovering)
+        self._recently_at_risk.append(at_risk)
+        self.was_any_node_at_risk |= bool(at_risk)
         self._server.clock.call_after(_SAMPLE_SECONDS, self._sample)
 
 

@@ -1,4 +1,4 @@
-# What the descheduler may do: read what its rails look at; evict; write its records, report, Lease and events.
+# What the descheduler may do: read what its safety checks look at; evict; write its records, report, Lease and events.
 #
 # Installed always.
 #

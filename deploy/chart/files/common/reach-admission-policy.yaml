@@ -1,5 +1,5 @@
 # Where Bayplan may act.
-# The other fences limit the shape of a write. Each component binds this one to the writes that it grants.
+# The other admission policies limit the shape of a write. Each component binds this one to the writes that it grants.
 # The policy's ConfigMap cannot be its parameter: an API server stops following those once a binding is deleted (kubernetes#130887).
 #
 # Allows only rollbacks outside the namespaces of `enforce`, and in protected namespaces. In a namespace that is only in
