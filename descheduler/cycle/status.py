@@ -25,7 +25,7 @@ from policies.rules.analysis import SignalAnalysis
 from policies.rules.load import saturated_nodes
 from policies.rules.objectives import soft_slo
 from policies.scope import opted_in_namespaces
-from policies.surge.state_machine import surge_of
+from policies.surge.transitions import surge_of
 from policies.values.cluster import ready_for
 from policies.values.evictions import EvictionRecord, Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed

@@ -15,9 +15,10 @@ from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
 from policies.model.loading import LoadedPolicy
 from policies.rules.registry import rules_for
-from policies.surge import state_machine
+from policies.surge import last_check
 from policies.surge.needless import may_become_needless, needless_surges
-from policies.surge.state_machine import surge_of
+from policies.surge.rollback_reasons import find_stop
+from policies.surge.transitions import surge_of
 from policies.surge.undo import IdleCheck
 from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
@@ -187,18 +188,17 @@ class CycleSurges:
         policy = self._deps.policy().policy
         observing = not policy.moves_pods
         controls = self._deps.controls.read(policy)
-        return state_machine.is_halted(
-            live_context(
-                Cluster(now=0.0),
-                policy,
-                observing=observing,
-                controls=controls,
-                own_namespace=self._deps.own_namespace,
-                records=None,
-                load=KnownLoad(),
-                lookups=None,
-            )
+        context = live_context(
+            Cluster(now=0.0),
+            policy,
+            observing=observing,
+            controls=controls,
+            own_namespace=self._deps.own_namespace,
+            records=None,
+            load=KnownLoad(),
+            lookups=None,
         )
+        return find_stop(context) is not None
 
     def _is_followed(self, uid: str) -> bool:
         return any(record.pod_uid == uid for record in self._open.values())
@@ -243,4 +243,4 @@ class CycleSurges:
             return context
         if self._measure_again is not None:
             context = self._measure_again(candidate.pod, context, self._deps.policy())
-        return state_machine.last_refusal(candidate, context)
+        return last_check.last_refusal(candidate, context)

@@ -22,7 +22,8 @@ from policies.eviction.checks.work import moves_only_while_idle
 from policies.eviction.context import EvictionContext
 from policies.eviction.slow_starts import time_to_start
 from policies.plans.purposes.base import PlanPurpose
-from policies.surge import state_machine
+from policies.surge import transitions
+from policies.surge.last_check import PLAN_ACTIVE
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import (
     Action,
@@ -68,7 +69,6 @@ POLICY: Final = "policy-changed"
 
 What to do: Wait for the next cycle.
 """
-PLAN_ACTIVE: Final = state_machine.PLAN_ACTIVE
 _SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 
 
@@ -321,7 +321,7 @@ class _PendingEviction:
         prepared = surge_runner.prepare(draft, victim.candidate, plan=self._options.plan, records=record_list.records)
         # A plan may be observed while single evictions are enforced.
         if self._options.observing and not isinstance(prepared, Refusal):
-            return state_machine.in_phase(prepared, SurgePhase.OBSERVED)
+            return transitions.in_phase(prepared, SurgePhase.OBSERVED)
         return prepared
 
     def _call(self) -> EvictionAnswer | Refusal:

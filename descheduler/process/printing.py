@@ -8,7 +8,7 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision, describe_surge
-from policies.surge.state_machine import surge_of
+from policies.surge.transitions import surge_of
 from sources.kube.decode.fields import rfc3339
 
 if TYPE_CHECKING:

@@ -17,7 +17,7 @@ from policies.eviction.benefit import describe_effect
 from policies.eviction.checks.limits import LIMITS
 from policies.explain.situation import NodeOverload, OpenMiss
 from policies.rules.analysis import SignalAnalysis
-from policies.surge.state_machine import surge_of
+from policies.surge.transitions import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
     Benefit,

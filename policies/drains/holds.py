@@ -24,7 +24,7 @@ from policies.eviction.checks.failed_starts import why_broken
 from policies.eviction.checks.two_copies import why_budget_is_short
 from policies.eviction.context import EvictionContext
 from policies.eviction.slow_starts import is_on_its_way, last_start, wait_for_new_pod
-from policies.surge.state_machine import UNSCHEDULABLE_FOR
+from policies.surge.rollback_reasons import UNSCHEDULABLE_FOR
 from policies.values.cluster import Workload
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.evictions import EvictionRecord, Verification

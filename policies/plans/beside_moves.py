@@ -14,7 +14,7 @@ from policies.plans.active_plan import PlanInForce
 from policies.plans.pod_view import barred_by_anti_affinity
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.trimming import victim_is_running
-from policies.surge.state_machine import PLAN_ACTIVE
+from policies.surge.last_check import PLAN_ACTIVE
 from policies.values.evictions import Action, Candidate, Outcome, Refusal, Scope, Urgency, Victim
 from policies.values.plans import Plan
 from policies.values.records import is_surging

@@ -10,7 +10,7 @@ from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.rules.registry import RuleInput, rules_for
 from policies.rules.repair.violations import CHECKS
-from policies.surge.state_machine import surge_of
+from policies.surge.transitions import surge_of
 from policies.values.evictions import CLOCKS_APART, EvictionRecord
 from policies.values.pods import Pod
 from policies.values.records import is_surging

@@ -5,7 +5,7 @@ has a pod without a node. So the replacement is evicted by name first, and the R
 """
 
 import math
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 
@@ -14,7 +14,7 @@ from policies.values.evictions import CLOCKS_APART, SETTLES_AFTER, EvictionRecor
 from policies.values.formatting import format_count
 from policies.values.pods import Phase, Pod
 from policies.values.steering import STEERED_TO
-from policies.values.surges import Cause
+from policies.values.surges import Cause, Detachment
 
 type IdleCheck = Callable[[Pod, float], bool]
 """Measures whether a worker is idle at a time."""
@@ -75,6 +75,17 @@ class FailedEviction:
     why: str
     lasting: bool = False
     may_cheapen: bool = True
+
+
+def is_stray(marks: Detachment, moving: Container[str] | None, *, namespace: str, now: float) -> bool:
+    """Return whether a detached pod no longer belongs to an ongoing move.
+
+    `moving` names the ongoing moves of this Bayplan installation, or is None if they are unknown. A move that cannot be
+    looked up, for example because another installation started it, counts as ongoing until its deadline.
+    """
+    if moving is not None and marks.namespace in {namespace, ""}:
+        return marks.move not in moving
+    return now >= marks.deadline
 
 
 def next_step(
@@ -210,23 +221,6 @@ def _without_eviction(state: ReplicaSetState, new: Pod, record: EvictionRecord |
     harmless = is_due and all(pod is state.old for pod in exposed)
     vetoed = any(map(_has_veto, exposed)) or (new.ready and risks_veto)
     return Step(Verb.ATTACH) if harmless and not vetoed else Step(Verb.WAIT, failed.why)
-
-
-def choose_replacement(
-    pods: Iterable[Pod], *, known: str | None, since: float, destination: str | None = None
-) -> Pod | None:
-    """Return the pod with the UID `known`, or else the earliest that was created since a surge began.
-
-    One that the webhook has sent to the surge's `destination` goes before the others of a scale-up.
-    """
-    earliest = since if known else since - CLOCKS_APART
-    new = (pod for pod in pods if pod.uid == known or pod.created_at >= earliest)
-
-    def rank(pod: Pod) -> tuple[bool, bool, bool, float, str]:
-        unsteered = pod.annotations.get(STEERED_TO, "") != destination
-        return pod.uid != known, unsteered, pod.created_at < since, pod.created_at, pod.name
-
-    return min(new, key=rank, default=None)
 
 
 def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:

@@ -11,7 +11,7 @@ policies/drains/holds.py::_failures:
 policies/drains/holds.py::why_waiting:
   "if sibling.detached is [-None and sibling is not pod)-]{+None)+} if sum(map(is_steady, attached))":
     It is called only for a detached pod, which the first condition leaves out.
-policies/surge/state_machine.py::_stands_by:
+policies/surge/replacement.py::_stands_by:
   "and (condition.since or [-0.0)-]{+1.0)+} <= first_status for":
     Both times are in 1970, before any pod's start.
 policies/eviction/checks/history.py::cool_down_seconds:
@@ -29,7 +29,7 @@ policies/eviction/checks/max_in_flight.py::most_at_once:
 policies/plans/targets.py::PlanTargets._judge:
   "node = step.target [-or ''-] before = self.due[:self.due.index(step)]":
     Both callers pass only steps that have a target.
-policies/surge/state_machine.py::_check_spread:
+policies/surge/last_check.py::_check_spread:
   "if placed is [-None or not placed.constraints.spread:-]{+None:+} return None occupancy":
     It only saves time, as the filter rejects no node for a pod without constraints.
 policies/eviction/verdict/nodes.py::_other_platforms:

@@ -21,7 +21,12 @@ source:
   - policies/drains/room.py
   - policies/eviction/halting.py
   - policies/eviction/checks
+  - policies/surge/last_check.py
+  - policies/surge/replacement.py
+  - policies/surge/rollback_reasons.py
   - policies/surge/state_machine.py
+  - policies/surge/transitions.py
+  - policies/surge/waiting.py
   - policies/eviction/verdict
   - policies/plans/targets.py
   - policies/plans/validation.py

@@ -56,7 +56,7 @@ class ObstacleFinder:
                 why = self.look(pod, patching=tries)
                 if patching and why is None and not has_current_admission_policy(self._api):
                     why = with_cause(NO_ADMISSION_POLICY, CheckCause.API_ERROR)
-                # An observer predicts what enforcing would do, and enforcing opens this fence.
+                # An observer predicts what enforcing would do, and enforcing opens this admission policy.
                 found[key] = now, None if not patching and cause_of(why) is PatchCause.OUT_OF_REACH else why
             except (ApiError, MalformedObject) as error:
                 why = f"the objects needed to check the surge could not be read: {error}"

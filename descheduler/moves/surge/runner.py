@@ -1,11 +1,17 @@
 """Carries out surges, in which a replacement pod starts before the old pod is evicted.
 
-A surge takes the same steps whether a rule or a plan started it; `policies/surge/state_machine.py` decides each
-step. All of a surge's state is in its eviction record and in its pod's labels and annotations.
+1. `prepare` checks that the pod can surge, and returns the EvictionRecord. The caller stores it.
+2. `start` detaches the pod from its ReplicaSet, which therefore creates the replacement.
+3. `advance` is called every few seconds. It reads the workload, and asks `policies/surge/state_machine.py` for the
+   next phase. Then it waits, evicts the old pod, or has `undo.py` roll the surge back.
+
+The steps are the same whether a rule or a plan takes them. All of a surge's state is in its record and in its pod's
+labels and annotations, so any leader can continue it.
 """
 
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import replace
+from http import HTTPStatus
 from typing import Final
 
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, check_unchanged, last_check_for
@@ -24,8 +30,10 @@ from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.slow_starts import time_to_start
 from policies.model.loading import LoadedPolicy
-from policies.surge import short_wait, state_machine
-from policies.surge.state_machine import EVICTION_API, MoveState, surge_of
+from policies.surge import short_wait, state_machine, transitions
+from policies.surge.last_check import EVICTION_API
+from policies.surge.state import MoveState, Reason
+from policies.surge.transitions import surge_of
 from policies.surge.undo import IdleCheck
 from policies.values.cluster import Workload, WorkloadRef
 from policies.values.drains import mark_of
@@ -40,7 +48,7 @@ from sources.kube.surge.related_objects import MoveReader
 from sources.runtime import Clock
 
 type LastCheck = Callable[[Candidate, RecordList], Refusal | None]
-"""Checks the safety checks against fresh state just before an eviction. The ledger excludes the move's own record."""
+"""Runs the safety checks on fresh state just before an eviction. It is given all records but the move's own."""
 _MAY_EVICT: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
 # Waiting would not help after these answers.
 _FINAL_REFUSALS: Final = frozenset(
@@ -106,17 +114,17 @@ class SurgeRunner(Undoer):
             kind, cause = next(iter(context.cluster.unreadable.items()))
             return Refusal(READABLE, f"{kind} could not be read: {cause}")
         workload = context.workload(candidate)
-        if workload is not None and (
-            wave := max_in_flight.open_surges(candidate, context)
-        ):  # the safety checks have let it join them
+        if workload is None:
+            return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
+        if wave := max_in_flight.open_surges(candidate, context):  # the safety checks have let it join them
             if (why := self._why_not_beside(wave, candidate.pod, workload, context)) is not None:
                 return Refusal(NO_SURGE, why)
         # The generation that is stored must be one that the safety checks have seen at rest.
-        elif workload is None or workload.rollout is not None or why_unavailable(workload, context.view):
+        elif workload.rollout is not None or why_unavailable(workload, context.view):
             return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
         # The record must have the time that the deadline includes, and the draft knew only the pod itself.
         draft = draft.noting(start_seconds=time_to_start(candidate.pod, context.siblings(candidate)))
-        return replace(draft, surge=state_machine.begin(candidate, context, plan=plan))
+        return replace(draft, surge=transitions.begin(candidate, context, plan=plan))
 
     def _why_not_beside(
         self, wave: Sequence[EvictionRecord], pod: Pod, workload: Workload, context: EvictionContext
@@ -141,22 +149,23 @@ class SurgeRunner(Undoer):
             answer = EvictionAnswer(AnswerKind.NOT_CALLED, text)
             return self._record_store.conclude(record, answer), answer
         try:
-            why, cause = self._detach(record, candidate, barred)
+            failure = self._detach(record, candidate, barred)
         except ApiError as error:
-            refused = isinstance(error, StatusError) and error.status < 500  # noqa: PLR2004  # HTTP's own line
-            why = f"the patch failed: {error}"
-            cause = Cause.NOT_DETACHED if refused else Cause.HALTED
-        if why is None:
-            record = self._store(record, state_machine.in_phase(record, SurgePhase.DETACHED))
+            # After any other error, the pod may have been detached all the same.
+            refused = isinstance(error, StatusError) and error.status < HTTPStatus.INTERNAL_SERVER_ERROR
+            failure = Reason(Cause.NOT_DETACHED if refused else Cause.HALTED, f"the patch failed: {error}")
+        if failure is None:
+            record = self._store(record, transitions.in_phase(record, SurgePhase.DETACHED))
             if record.surging:
                 return record, EvictionAnswer(AnswerKind.DETACHED)
-            why = "another leader ended the move"
-        return self.give_back(record, cause, why), EvictionAnswer(AnswerKind.NOT_CALLED, why)
+            failure = Reason(Cause.HALTED, "another leader ended the move")
+        record = self.give_back(record, failure.cause, failure.message)
+        return record, EvictionAnswer(AnswerKind.NOT_CALLED, failure.message)
 
     def _detach(
         self, record: EvictionRecord, candidate: Candidate, barred: Callable[[], Refusal | None]
-    ) -> tuple[str | None, Cause]:
-        """Detach the pod from its ReplicaSet. Return why the surge must end, if it must, and the cause to record.
+    ) -> Reason | None:
+        """Detach the pod from its ReplicaSet. Return why the surge must end, or None if it may go on.
 
         Raises:
             ApiError: a request failed.
@@ -166,17 +175,18 @@ class SurgeRunner(Undoer):
             halt = self._controls.check(candidate, self._policy().policy)
             raw = patches.read_pod(self._api, candidate.pod)
             if raw is None or stand_in is None or not patches.is_attached(raw):
-                return f"{candidate.pod} has changed or is gone", Cause.NOT_DETACHED
-            if (why := halt or check_unchanged(raw, candidate.pod) or barred()) is not None:
-                return str(why), Cause.NOT_DETACHED
+                return Reason(Cause.NOT_DETACHED, f"{candidate.pod} has changed or is gone")
+            if (refusal := halt or check_unchanged(raw, candidate.pod) or barred()) is not None:
+                return Reason(Cause.NOT_DETACHED, str(refusal))
             try:
-                at = patches.detach(
+                detached_at = patches.detach(
                     self._api, raw, move=self._mark(record), deadline=surge_of(record).deadline, stand_in=stand_in
                 )
             except Conflict:
                 continue
-            return self._why_overtaken(record, detached_at=at), Cause.HALTED
-        return f"{candidate.pod} keeps changing", Cause.NOT_DETACHED
+            why = self._why_overtaken(record, detached_at=detached_at)
+            return None if why is None else Reason(Cause.HALTED, why)
+        return Reason(Cause.NOT_DETACHED, f"{candidate.pod} keeps changing")
 
     def _why_overtaken(self, record: EvictionRecord, *, detached_at: float | None) -> str | None:
         """Name a pod that was created while the patch was held up, and would be taken for the replacement."""
@@ -189,7 +199,7 @@ class SurgeRunner(Undoer):
 
     # ------------------------------------------------------------------ advance
 
-    def advance(  # all but one by keyword
+    def advance(
         self,
         record: EvictionRecord,
         *,
@@ -212,20 +222,41 @@ class SurgeRunner(Undoer):
         state = replace(self._read(record, recovering=recovering, records=tuple(records)), rules=rules)
         if not has_successor and self._may_wait_briefly(record, state.context):
             state = replace(state, waits_briefly=True)
-        step = state_machine.next_step(record, state)
-        if surge_of(step).phase in _MAY_EVICT and not state.context.cluster.unreadable:
-            record, step = self._evict(record, step, state, recheck=recheck, policy_hash=loaded.hash)
-        if step.surging and surge_of(step).phase is SurgePhase.GIVING_BACK:
-            return self._undo(record, step)
-        stored = self._store(record, step)
+        updated = state_machine.next_step(record, state)
+        if surge_of(updated).phase in _MAY_EVICT and not state.context.cluster.unreadable:
+            return self._evict_old_pod(record, updated, state, recheck=recheck, policy_hash=loaded.hash)
+        return self._apply(record, updated)
+
+    def _apply(self, stored: EvictionRecord, updated: EvictionRecord) -> EvictionRecord:
+        """Store the updated record, and roll the surge back if that says so. Return what is stored then."""
+        if updated.surging and surge_of(updated).phase is SurgePhase.GIVING_BACK:
+            return self._roll_back(stored, updated)
+        stored = self._store(stored, updated)
         if not stored.counts:  # abandoned, or its record was closed or deleted meanwhile
             self.give_back(stored, Cause.HALTED, "")
         return stored
 
+    def _read(
+        self, record: EvictionRecord, *, recovering: Container[str] = (), records: tuple[EvictionRecord, ...] = ()
+    ) -> MoveState:
+        policy = self._policy().policy
+        cluster, failure = self._reader.read(record)
+        context = live_context(
+            cluster,
+            policy,
+            observing=not policy.acts_in(record.namespace),
+            records=records,
+            own_namespace=self._controls.namespace,
+            controls=self._controls.read(policy),
+            load=KnownLoad(measured=cluster.nodes),
+            lookups=self,
+        )
+        return MoveState(context=context, failure=failure, recovering=recovering, is_idle=self._is_idle)
+
     def _may_wait_briefly(self, record: EvictionRecord, context: EvictionContext) -> bool:
-        """Return whether the short wait applies. The ledger is read only if nothing else rules that out."""
+        """Return whether the short wait applies. The records are read only if nothing else rules that out."""
         pod = context.cluster.pods.get(record.pod_uid)
-        if pod is None or not short_wait.can_spare_early(state_machine.candidate_of(record, pod), context):
+        if pod is None or not short_wait.can_spare_early(transitions.candidate_of(record, pod), context):
             return False
         try:
             record_list = self._record_store.read_again()
@@ -233,27 +264,27 @@ class SurgeRunner(Undoer):
             return False
         return short_wait.has_good_record(record, replace(context, records=record_list.records))
 
-    def _evict(
-        self, record: EvictionRecord, step: EvictionRecord, state: MoveState, *, recheck: LastCheck, policy_hash: str
-    ) -> tuple[EvictionRecord, EvictionRecord]:
-        """Evict the pod if the safety checks allow it. Return the stored record and the surge's next step."""
+    def _evict_old_pod(
+        self, stored: EvictionRecord, landed: EvictionRecord, state: MoveState, *, recheck: LastCheck, policy_hash: str
+    ) -> EvictionRecord:
+        """Run the last safety checks, store the phase Evicting, call the Eviction API, and store what it answered."""
         pods = state.context.cluster.pods
-        candidate = state_machine.candidate_of(step, pods[step.pod_uid])
+        candidate = transitions.candidate_of(landed, pods[landed.pod_uid])
         try:
-            refusal = recheck(candidate, self._record_store.read_again().without(step.name))
+            refusal = recheck(candidate, self._record_store.read_again().without(landed.name))
         except RecordsUnreadable as error:
             refusal = Refusal(READABLE, str(error))
         if refusal is not None:
-            return record, state_machine.after_refusal(step, refusal, state)
+            return self._apply(stored, state_machine.after_refusal(landed, refusal, state))
+
+        # Always written: that it succeeds proves that no other leader has touched the move.
+        evicting = transitions.in_phase(landed, SurgePhase.EVICTING, called_at=self._server_time.now())
         try:
-            # Always written: that it succeeds proves that no other leader has touched the move.
-            record = self._record_store.update(
-                state_machine.in_phase(step, SurgePhase.EVICTING, called_at=self._server_time.now())
-            )
+            evicting = self._record_store.update(evicting)
         except ApiError as error:
-            return record, state_machine.after_refusal(
-                step, Refusal(READABLE, f"the record was not written: {error}"), state
-            )
+            refusal = Refusal(READABLE, f"the record was not written: {error}")
+            return self._apply(stored, state_machine.after_refusal(landed, refusal, state))
+
         evictor = ApiEvictor(
             self._api,
             barred=last_check_for(
@@ -261,25 +292,28 @@ class SurgeRunner(Undoer):
             ),
             halted=lambda _: self._controls.check(replace(candidate, needs_extender=False), state.context.policy),
         )
-        answer = evictor.evict_detached(candidate.pod, replacement=pods.get(step.verification.replacement_uid or ""))
-        # An answer settles this call, but not an earlier one.
-        called_at = surge_of(record if answer.kind is AnswerKind.UNKNOWN else step).called_at
-        answered = state_machine.in_phase(replace(record, answer=str(answer)), SurgePhase.EVICTING, called_at=called_at)
-        return record, self._after_answer(answered, answer, state)
+        answer = evictor.evict_detached(candidate.pod, replacement=pods.get(landed.verification.replacement_uid or ""))
+
+        answered = replace(evicting, answer=str(answer))
+        if answer.kind is not AnswerKind.UNKNOWN:  # an answer settles this call, but not an earlier one
+            answered = transitions.in_phase(answered, SurgePhase.EVICTING, called_at=surge_of(landed).called_at)
+        return self._apply(evicting, self._after_answer(answered, answer, state))
 
     def _after_answer(self, record: EvictionRecord, answer: EvictionAnswer, state: MoveState) -> EvictionRecord:
         if answer.state is RecordState.ACCEPTED:
             ready_for = state.context.policy.eviction.ready_for
-            return state_machine.ended(record, SurgePhase.DONE, now=self._server_time.latest(), ready_for=ready_for)
+            return transitions.ended(record, SurgePhase.DONE, now=self._server_time.latest(), ready_for=ready_for)
         if answer.kind in _FINAL_REFUSALS:
-            return state_machine.giving_back(record, Cause.REFUSED, f"the eviction was refused: {answer}")
-        # After a call without a response the phase stays, so that a pod that then ends counts as evicted.
-        phase = SurgePhase.EVICTING if answer.kind is AnswerKind.UNKNOWN else SurgePhase.LANDED
-        return state_machine.after_refusal(
-            state_machine.in_phase(record, phase), Refusal(EVICTION_API, str(answer)), state
-        )
+            return transitions.giving_back(record, Cause.REFUSED, f"the eviction was refused: {answer}")
+        # After a call without a response the phase stays Evicting, so that a pod that then ends counts as evicted.
+        if answer.kind is not AnswerKind.UNKNOWN:
+            record = transitions.in_phase(record, SurgePhase.LANDED)
+        return state_machine.after_refusal(record, Refusal(EVICTION_API, str(answer)), state)
+
+    # ------------------------------------------------------------------ what a rollback asks about drains
 
     def _is_left_to_drain(self, pod: Pod, move: str) -> bool:
+        """Return whether a drain waits for the pod's replacement. A rollback would take that away."""
         policy = self._policy().policy
         now = self._server_time.now()
         if not policy.drains.enabled:
@@ -302,20 +336,3 @@ class SurgeRunner(Undoer):
         if isinstance(error, Forbidden):  # the component drains is missing, which waiting does not mend
             return for_drain
         return for_drain or find_drain_halt(policy, self._controls.read(policy), pod.namespace) is None
-
-    def _read(
-        self, record: EvictionRecord, *, recovering: Container[str] = (), records: tuple[EvictionRecord, ...] = ()
-    ) -> MoveState:
-        policy = self._policy().policy
-        cluster, failure = self._reader.read(record)
-        context = live_context(
-            cluster,
-            policy,
-            observing=not policy.acts_in(record.namespace),
-            records=records,
-            own_namespace=self._controls.namespace,
-            controls=self._controls.read(policy),
-            load=KnownLoad(measured=cluster.nodes),
-            lookups=self,
-        )
-        return MoveState(context=context, failure=failure, recovering=recovering, is_idle=self._is_idle)

@@ -1,7 +1,13 @@
-"""Reattaches detached pods to their ReplicaSets.
+"""Rolls surges back, which gives a detached pod back to its ReplicaSet.
 
-`policies/surge/undo.py` decides each step. This needs no policy, so it works even when the rest of the
-descheduler cannot run.
+The ReplicaSet then has a pod too many, and would choose which to delete. So a rollback usually takes three steps:
+
+1. Ask the extender or the webhook, through the record, to leave the ReplicaSet's next pod without a node.
+2. Evict the replacement by name.
+3. Re-attach the old pod. The ReplicaSet is then complete, or deletes its pod that has no node.
+
+`reattach` makes the calls for one pod, and `policies/surge/undo.py` decides the exceptions. `Undoer` keeps the surge's
+record in step. None of this needs a policy, so it works even when the rest of the descheduler cannot run.
 """
 
 import logging
@@ -15,9 +21,9 @@ from descheduler.evictor import AnswerKind, ApiEvictor
 from descheduler.moves.surge import patches
 from descheduler.records.store import RecordStore, RecordsUnreadable
 from policies.drains.holds import as_record
-from policies.surge import state_machine
-from policies.surge.state_machine import surge_of
-from policies.surge.undo import FailedEviction, IdleCheck, ReplicaSetState, Step, Verb, next_step
+from policies.surge import transitions
+from policies.surge.transitions import surge_of
+from policies.surge.undo import FailedEviction, IdleCheck, ReplicaSetState, Step, Verb, is_stray, next_step
 from policies.values.drains import mark_of
 from policies.values.evictions import SETTLES_AFTER, EvictionRecord
 from policies.values.pods import Pod
@@ -84,27 +90,33 @@ def reattach(  # noqa: PLR0913  # all but two are keywords
     evictor = ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost")
     evicted = ""
     failed = None
-    for left in reversed(range(patches.ATTEMPTS)):
+    for attempts_left in reversed(range(patches.ATTEMPTS)):
         if (raw := patches.read_detached(api, pod, move=move)) is None:
             return Reattachment(evicted=evicted)
         state = replace(read_replica_set(api, raw, now=now()), final=final)
         step = _prepare_step(api, state, record, failed, is_idle)
         if step.verb is Verb.WAIT:
             return Reattachment(obstacle=step.why, evicted=evicted)
-        attaches = step.verb in {Verb.ATTACH, Verb.EVICT_NEW}
-        if attaches and asks_first and state.wanted != 0 and (owner := state.old.owner) is not None:
-            patches.attach(api, raw, dry_run=True)  # or each retry would keep new pods waiting
+        old_pod_stays = step.verb in {Verb.ATTACH, Verb.EVICT_NEW}
+
+        # Step 1 is the caller's, who then calls again.
+        if old_pod_stays and asks_first and state.wanted != 0 and (owner := state.old.owner) is not None:
+            patches.attach(api, raw, dry_run=True)  # if that would fail, each retry would keep new pods waiting
             request = Rollback(replica_set=f"{pod.namespace}/{owner.name}", until=now() + ROLLBACK_LASTS)
             return Reattachment(request=request)
+
+        # Step 2: remove one of the two pods, unless the ReplicaSet can be left to do that.
         if step.verb is not Verb.ATTACH:
             if (failed := _remove(api, evictor, raw, state.old, step)) is not None:
                 continue
-            if not attaches:
+            if not old_pod_stays:
                 return Reattachment(removed=f"{'deleted' if step.verb is Verb.DELETE_OLD else 'evicted'}: {step.why}")
             evicted = step.new.name if step.new else ""
-        if left and now() - state.now > _FRESH_FOR:  # the last attempt goes on, or a slow server would get none
+
+        # Step 3 follows at once: without an extender or a webhook, the ReplicaSet's next pod is about to start.
+        is_stale = attempts_left > 0 and now() - state.now > _FRESH_FOR  # a slow server still gets the last attempt
+        if is_stale:
             continue
-        # At once: without an extender or a webhook, the ReplicaSet's next pod is about to start.
         with suppress(Conflict, NotFound):
             patches.attach(api, raw)
             return Reattachment(patched=True, evicted=evicted)
@@ -147,7 +159,7 @@ def _cheapen(api: KubeApi, pod: Pod) -> bool:
 def _remove(api: KubeApi, evictor: ApiEvictor, raw: patches.RawPod, old: Pod, step: Step) -> FailedEviction | None:
     """Evict or delete the pod that a step names. Return why that failed, or None."""
     if step.verb is Verb.EVICT_NEW and step.new is not None:
-        patches.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
+        patches.attach(api, raw, dry_run=True)  # if that would fail, each retry would cost another replacement
         pod, answer = step.new, evictor.evict_replacement(step.new)
     elif step.verb is Verb.EVICT_OLD:
         pod, answer = old, evictor.evict_detached(old, replacement=step.new)
@@ -196,6 +208,45 @@ class Undoer:
         self.last_seen: dict[str, EvictionRecord] = {}
         self._next_attempts: dict[str, float] = {}
 
+    def give_back(self, record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
+        """Undo a surge. If its pod cannot be given back, the surge stays open in the GivingBack phase."""
+        if not record.surging:
+            self._restore_stray(_pod_of(record), move=self._mark(record), record=record)
+            return record
+        giving_back = record if _is_giving_back(record) else transitions.giving_back(record, cause, message)
+        return self._roll_back(record, giving_back)
+
+    def _roll_back(self, record: EvictionRecord, updated: EvictionRecord) -> EvictionRecord:
+        """Store `updated`, which is in the phase GivingBack. Then re-attach the pod, and store how that went."""
+        stored = self._store(record, updated)
+        was_overtaken = stored.resource_version != record.resource_version and not _is_giving_back(stored)
+        if stored.surging and was_overtaken:  # another process has written first
+            surge = surge_of(updated)
+            updated = transitions.giving_back(stored, surge.cause or Cause.HALTED, surge.message)
+            stored = self._store(stored, updated)
+
+        # The pod is given back even if the record could not be written, as that makes its eviction fail.
+        stored, result = self._restore_recorded(_pod_of(updated), move=self._mark(record), record=stored)
+        if not stored.surging:  # somebody has ended the surge meanwhile
+            return self._store(stored, _with_request(stored, None))
+        if result is None:  # the next call tries again
+            return stored
+
+        if not _is_giving_back(stored):
+            updated = transitions.in_phase(updated, SurgePhase.GIVING_BACK, called_at=surge_of(stored).called_at)
+        updated = replace(updated, resource_version=stored.resource_version, at=stored.at)
+        return self._store(stored, self._after_attempt(updated, result))
+
+    def _after_attempt(self, record: EvictionRecord, result: Reattachment) -> EvictionRecord:
+        """Return the record in GivingBack if the pod is still detached, and otherwise in its final phase."""
+        record = transitions.after_undoing(record, obstacle=result.obstacle, evicted=result.evicted)
+        if result.obstacle:
+            return record
+        if result.removed:
+            record = transitions.giving_back(record, Cause.POD_ENDED, f"the pod was {result.removed}")
+            return transitions.ended(record, SurgePhase.ABANDONED, now=self._server_time.latest())
+        return transitions.ended(record, SurgePhase.UNDONE, now=self._server_time.latest())
+
     def give_back_all(self, message: str, *, only_own: bool = False) -> tuple[list[Pod], list[Pod]]:
         """Undo every surge in the cluster. Unless `only_own` is set, that includes those of other installations.
 
@@ -228,42 +279,10 @@ class Undoer:
         result = self._restore(pod, move=pod.detached.move if pod.detached else "", record=self.last_seen.get(pod.uid))
         return result is not None and result.patched
 
-    def give_back(self, record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
-        """Undo a surge. If its pod cannot be given back, the surge stays open in the GivingBack phase."""
-        if not record.surging:
-            self._restore_stray(_pod_of(record), move=self._mark(record), record=record)
-            return record
-        return self._undo(
-            record, record if _is_giving_back(record) else state_machine.giving_back(record, cause, message)
-        )
-
-    def _undo(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
-        # The pod is given back even if the record cannot be written, as that makes its eviction fail.
-        stored = self._store(record, step)
-        if stored.surging and stored.resource_version != record.resource_version and not _is_giving_back(stored):
-            surge = surge_of(step)  # another process has written first
-            step = state_machine.giving_back(stored, surge.cause or Cause.HALTED, surge.message)
-            stored = self._store(stored, step)
-        stored, result = self._restore_recorded(_pod_of(step), move=self._mark(record), record=stored)
-        if not stored.surging:
-            return self._store(stored, _with_request(stored, None))
-        if result is None:
-            return stored
-        if not _is_giving_back(stored):
-            step = state_machine.in_phase(step, SurgePhase.GIVING_BACK, called_at=surge_of(stored).called_at)
-        step = replace(step, resource_version=stored.resource_version, at=stored.at)
-        step = state_machine.after_undoing(step, obstacle=result.obstacle, evicted=result.evicted)
-        if result.obstacle:
-            return self._store(stored, step)
-        if result.removed:
-            step = state_machine.giving_back(step, Cause.POD_ENDED, f"the pod was {result.removed}")
-            return self._store(stored, state_machine.ended(step, SurgePhase.ABANDONED, now=self._server_time.latest()))
-        return self._store(stored, state_machine.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
-
     def sweep(self, pods: Iterable[Pod], *, halted: bool = False) -> list[Pod]:
         """Reattach the given pods that belong to no unfinished surge, and return the reattached pods.
 
-        `halted` means that no surge may continue, so pods are reattached even if the ledger cannot be read.
+        `halted` means that no surge may continue, so pods are reattached even if the records cannot be read.
         """
         pods = youngest_first(pods)
         if not pods or not self._leads():
@@ -276,7 +295,7 @@ class Undoer:
             marks = pod.detached
             if marks is None:
                 continue
-            stray = state_machine.is_stray(marks, moving, namespace=self._namespace, now=self._server_time.now())
+            stray = is_stray(marks, moving, namespace=self._namespace, now=self._server_time.now())
             result = self._restore_stray(pod, move=marks.move, record=known.get(marks.move)) if stray else None
             if result is not None and result.patched:
                 _LOG.warning("reattached %s, which was detached but not part of any surge", pod)
@@ -311,18 +330,22 @@ class Undoer:
     def _restore_recorded(
         self, pod: Pod, *, move: str, record: EvictionRecord
     ) -> tuple[EvictionRecord, Reattachment | None]:
-        """Reattach a pod, and first ask in its record that the next pod stays unbound. Also return that record."""
+        """Reattach a pod, with step 1 if that is needed. Return the stored record and what became of the pod."""
         asked = surge_of(record).rollback
         lapsed = asked is None or self._server_time.now() >= asked.until
         result = self._restore(pod, move=move, record=record, asks_first=lapsed)
         if result is None or result.request is None:
             return record, result
         record = self._store(record, _with_request(record, result.request))
-        for _ in range(_POLLS if surge_of(record).rollback else 0):
-            if is_acknowledged(self._api, self._namespace, pod.uid, now=self._server_time.now()):
-                break
-            self._pause(ACKNOWLEDGED_WITHIN / _POLLS)
+        if surge_of(record).rollback:  # the request was stored
+            self._await_acknowledgement(pod)
         return record, self._restore(pod, move=move, record=record)
+
+    def _await_acknowledgement(self, pod: Pod) -> None:
+        for _ in range(_POLLS):
+            if is_acknowledged(self._api, self._namespace, pod.uid, now=self._server_time.now()):
+                return
+            self._pause(ACKNOWLEDGED_WITHIN / _POLLS)
 
     def _restore(
         self, pod: Pod, *, move: str, record: EvictionRecord | None, asks_first: bool = False
@@ -349,30 +372,36 @@ class Undoer:
         except (ApiError, MalformedObject) as error:
             _LOG.warning("failed to give back %s: %s", pod, error)
             return None
-        before = "" if result.request else self.stalled.pop(pod.uid, "")
-        if result.obstacle:
-            self.stalled[pod.uid] = result.obstacle
-            if result.obstacle == before and record and record.surge and now >= record.surge.deadline:
-                settles_in = record.surge.called_at + SETTLES_AFTER - now
-                self._next_attempts[pod.uid] = now + (settles_in if 0 < settles_in < _RETRY_OVERDUE else _RETRY_OVERDUE)
-            if result.obstacle != before:
-                _LOG.warning("%s stays detached: %s", pod, result.obstacle)
+        if result.request is None:
+            self._note_obstacle(pod, result.obstacle, record, now=now)
         return result
+
+    def _note_obstacle(self, pod: Pod, obstacle: str, record: EvictionRecord | None, *, now: float) -> None:
+        """Log a new obstacle. If the same one outlasts the deadline, try less often."""
+        before = self.stalled.pop(pod.uid, "")
+        if not obstacle:
+            return
+        self.stalled[pod.uid] = obstacle
+        if obstacle != before:
+            _LOG.warning("%s stays detached: %s", pod, obstacle)
+        elif record and record.surge and now >= record.surge.deadline:
+            settles_in = record.surge.called_at + SETTLES_AFTER - now
+            self._next_attempts[pod.uid] = now + (settles_in if 0 < settles_in < _RETRY_OVERDUE else _RETRY_OVERDUE)
 
     def _is_left_to_drain(self, _pod: Pod, _move: str) -> bool:
         """Return whether a held eviction counts on a pod's replacement. Without a policy, none does."""
         return False
 
-    def _store(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
-        """Write `step`, the updated record, unless someone else has changed the record. Return the stored record."""
-        if step == record:
+    def _store(self, record: EvictionRecord, updated: EvictionRecord) -> EvictionRecord:
+        """Write the updated record, unless someone else has changed it. Return the stored record."""
+        if updated == record:
             return record
         try:
-            return self._record_store.update(step)
+            return self._record_store.update(updated)
         except NotFound:
             # Its pod, if still marked, is found by `sweep`.
-            gone = state_machine.giving_back(record, Cause.HALTED, "the record was deleted")
-            return state_machine.ended(gone, SurgePhase.UNDONE, now=self._server_time.now())
+            gone = transitions.giving_back(record, Cause.HALTED, "the record was deleted")
+            return transitions.ended(gone, SurgePhase.UNDONE, now=self._server_time.now())
         except ApiError as error:
             _LOG.warning("failed to update record %s: %s", record.name, error)
         try:

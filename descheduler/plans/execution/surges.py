@@ -13,7 +13,9 @@ from policies.eviction.checks.work_in_progress import may_be_worker
 from policies.eviction.known_load import KnownLoad
 from policies.plans.trimming import victim_is_running
 from policies.plans.validation import check_awaited_room
-from policies.surge.state_machine import PLAN_ACTIVE, cause_of_ending, last_refusal, surge_of
+from policies.surge.last_check import PLAN_ACTIVE, last_refusal
+from policies.surge.transitions import surge_of
+from policies.surge.waiting import cause_of_ending
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.plans import PlanEntry

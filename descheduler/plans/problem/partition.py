@@ -17,7 +17,7 @@ from policies.plans.autoscalers import check_autoscaler
 from policies.plans.coming_room import left_to_coming_room
 from policies.plans.unreserved import left_out_of_turn, scope_of_waiting, why_out_of_reach
 from policies.scope import PodScope
-from policies.surge.state_machine import UNSCHEDULABLE_FOR
+from policies.surge.rollback_reasons import UNSCHEDULABLE_FOR
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.plans import RELIEF, RULE

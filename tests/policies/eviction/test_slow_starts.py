@@ -10,7 +10,9 @@ from policies.eviction.checks.failed_starts import LandingTimes, overdue_records
 from policies.eviction.checks.history import is_in_flight, starting_siblings
 from policies.eviction.checks.two_copies import Copies, check_copies
 from policies.eviction.slow_starts import time_to_start
-from policies.surge.state_machine import after_refusal, begin, cause_of_ending, next_step
+from policies.surge.state_machine import after_refusal, next_step
+from policies.surge.transitions import begin
+from policies.surge.waiting import cause_of_ending
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Landing, RecordState, Refusal, Verification
 from policies.values.health import ContainerHealth, PodCondition, PodHealth

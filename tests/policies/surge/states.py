@@ -1,6 +1,6 @@
 """The record and the state of a surge. `old` is the detached pod on n1, and `new` is its replacement on n2."""
 
-from policies.surge.state_machine import MoveState
+from policies.surge.state import MoveState
 from policies.values.evictions import RecordState
 from policies.values.health import PodCondition, PodHealth
 from policies.values.surges import Detachment, Strategy, Surge, SurgePhase

@@ -6,8 +6,12 @@ import pytest
 
 from policies.eviction.reservations import with_reservation
 from policies.model.eviction import Steering
-from policies.surge import state_machine
-from policies.surge.state_machine import after_refusal, is_stray, last_refusal, next_step
+from policies.surge import transitions
+from policies.surge.last_check import last_refusal
+from policies.surge.rollback_reasons import find_stop
+from policies.surge.state_machine import after_refusal, next_step
+from policies.surge.undo import is_stray
+from policies.surge.waiting import cause_of_ending
 from policies.values.cluster import Pdb
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import Refusal, Verification
@@ -129,7 +133,7 @@ def test_blind_move_takes_no_pod_for_gone_and_ends_at_its_deadline():
 def test_recorded_move_whose_pod_has_no_marks_uses_limits_as_its_patch_may_still_arrive():
     step = next_step(record(SurgePhase.RECORDED), state(old={"detached": None}))
 
-    assert state_machine.ended(step, SurgePhase.UNDONE, now=NOW).uses_limits
+    assert transitions.ended(step, SurgePhase.UNDONE, now=NOW).uses_limits
 
 
 @pytest.mark.parametrize(
@@ -150,7 +154,7 @@ def test_only_a_refusal_that_may_pass_is_waited_for(check, left, nodes, cause):
 def last_check(*, pdbs=(), **changes):
     context = state(**changes).context
     context = replace(context, cluster=replace(context.cluster, pdbs=pdbs))
-    refusal = last_refusal(state_machine.candidate_of(record(replacement="new"), make_pod("old")), context)
+    refusal = last_refusal(transitions.candidate_of(record(replacement="new"), make_pod("old")), context)
     return refusal and refusal.check
 
 
@@ -189,13 +193,13 @@ def test_marked_pod_without_an_open_move_is_stray(move, moving, stray):
 
 
 def test_only_policy_and_controls_halt_every_move():
-    assert [state_machine.is_halted(state(observing=observing).context) for observing in (False, True)] == [False, True]
+    assert [bool(find_stop(state(observing=observing).context)) for observing in (False, True)] == [False, True]
 
 
 def test_deadline_leaves_time_for_min_ready_seconds():
     context = state(workload={"strategy": Strategy(generation=3, min_ready_seconds=900)}).context
 
-    surge = state_machine.begin(make_candidate(make_pod("old")), context)
+    surge = transitions.begin(make_candidate(make_pod("old")), context)
 
     assert (surge.phase, surge.deadline, surge.generation) == (SurgePhase.RECORDED, NOW + 1500, 3)
 
@@ -226,7 +230,7 @@ def test_replacement_that_keeps_failing_is_not_awaited_until_the_deadline(reason
     ],
 )
 def test_overdue_replacement_counts_as_failed_when_its_plan_ends(seen, waited, cause):
-    assert state_machine.cause_of_ending(record(**seen), make_policy(), now=BEGAN + waited) is cause
+    assert cause_of_ending(record(**seen), make_policy(), now=BEGAN + waited) is cause
 
 
 @pytest.mark.parametrize(("most", "check"), [(1, None), (0, "limits")])
@@ -271,9 +275,7 @@ def test_only_a_faultless_second_copy_of_a_single_replica_stands_by(changes, sto
     ],
 )
 def test_stalled_undo_turns_back_only_if_its_stop_was_lifted_in_time(surge, changes, expected):
-    before = state_machine.in_phase(
-        record(), SurgePhase.GIVING_BACK, **{"cause": Cause.HALTED, "stalled": True} | surge
-    )
+    before = transitions.in_phase(record(), SurgePhase.GIVING_BACK, **{"cause": Cause.HALTED, "stalled": True} | surge)
 
     step = next_step(before, state(**changes))
 
@@ -293,7 +295,7 @@ def test_stalled_undo_turns_back_only_if_its_stop_was_lifted_in_time(surge, chan
     ],
 )
 def test_replicas_that_are_added_one_by_one_end_the_surge(replicas, added, wanted, new, expected):
-    before = state_machine.in_phase(record(), SurgePhase.DETACHED, replicas=replicas, added=added)
+    before = transitions.in_phase(record(), SurgePhase.DETACHED, replicas=replicas, added=added)
 
     surge = next_step(before, state(new=new, workload={"wanted": wanted})).surge
 

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from policies.surge import state_machine
+from policies.surge import last_check, state_machine, transitions
 from policies.surge.needless import needless_surges
+from policies.surge.state import MoveState
 from policies.values.cluster import NodeCondition
 from policies.values.controls import Controls
 from policies.values.evictions import Landing, Refusal, as_evidence
@@ -46,7 +47,7 @@ def step(given):
     before = record(pod_uid=POD.uid, **given.pop("record", {}))
     before = replace(before, surge=replace(before.surge, generation=0, **given.pop("surge", {})))
     state = given.pop("state", {})
-    return state_machine.next_step(before, state_machine.MoveState(context=scene(given)[1], **state))
+    return state_machine.next_step(before, MoveState(context=scene(given)[1], **state))
 
 
 def outcome(given):
@@ -146,7 +147,7 @@ def test_resumed_surge_is_no_longer_stalled():
     }
 )
 def test_record_names_the_replacement_unless_none_is_needed(given, expected):
-    seen = state_machine.ended(step(given), SurgePhase.DONE, now=NOW).verification
+    seen = transitions.ended(step(given), SurgePhase.DONE, now=NOW).verification
 
     assert (seen.replacement, seen.ready_at, seen.landing) == expected
 
@@ -171,16 +172,16 @@ def test_standby_was_never_ready(given, expected):
     }
 )
 def test_surge_begins_with_what_is_known_of_its_workload(given, expected):
-    surge = state_machine.begin(*scene(given | {"eviction": {"readyFor": "0s"}}))
+    surge = transitions.begin(*scene(given | {"eviction": {"readyFor": "0s"}}))
 
     assert (surge.phase, surge.generation, surge.replicas, surge.deadline) == (*expected, NOW + 600)
 
 
 def test_undo_replaces_its_last_obstacle():
-    first = state_machine.after_undoing(
-        state_machine.giving_back(record(), Cause.HALTED, "paused"), obstacle="a PDB", evicted=""
+    first = transitions.after_undoing(
+        transitions.giving_back(record(), Cause.HALTED, "paused"), obstacle="a PDB", evicted=""
     )
-    second = state_machine.after_undoing(first, obstacle="", evicted="new")
+    second = transitions.after_undoing(first, obstacle="", evicted="new")
 
     assert first.surge.message == "paused; the pod stays detached: a PDB"
     assert second.surge.message == "paused; the replacement new was evicted"
@@ -193,21 +194,21 @@ def test_undo_replaces_its_last_obstacle():
     }
 )
 def test_last_check(given, expected):
-    assert_says(state_machine.last_refusal(*scene(given)), expected)
+    assert_says(last_check.last_refusal(*scene(given)), expected)
 
 
 @pytest.mark.parametrize("uid", [POD.uid, "gone"])
 def test_drain_ends_the_wait_for_a_pod_that_is_not_detached(uid):
-    state = state_machine.MoveState(context=scene(CORDONED)[1])
+    state = MoveState(context=scene(CORDONED)[1])
 
     assert state_machine.after_refusal(record(pod_uid=uid), Refusal("pdb", ""), state).surge.cause is Cause.DRAIN
 
 
 @cases({"the same message": ({}, "; stuck"), "a new one": ({"message": "undone"}, "")})
 def test_postscript_lasts_as_long_as_its_message(given, expected):
-    stuck = state_machine.in_phase(record(), SurgePhase.GIVING_BACK, message="late; stuck", postscript="; stuck")
+    stuck = transitions.in_phase(record(), SurgePhase.GIVING_BACK, message="late; stuck", postscript="; stuck")
 
-    assert state_machine.in_phase(stuck, SurgePhase.UNDONE, **given).surge.postscript == expected
+    assert transitions.in_phase(stuck, SurgePhase.UNDONE, **given).surge.postscript == expected
 
 
 @cases(

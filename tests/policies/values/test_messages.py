@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.drains.summary import describe_holds
-from policies.surge import state_machine
+from policies.surge import transitions
 from policies.values.drains import EvictionHold
 from policies.values.evictions import RecordState
 from policies.values.messages import (
@@ -53,12 +53,12 @@ def test_holds_are_stored_and_ordered_by_their_cause():
 
 
 def test_an_undo_replaces_its_last_obstacle_whichever_release_worded_it(monkeypatch):
-    monkeypatch.setattr(state_machine, "_STILL_DETACHED", ", but ")
+    monkeypatch.setattr(transitions, "_STILL_DETACHED", ", but ")
     stored = _encode_surge(Surge(phase=SurgePhase.GIVING_BACK, message="paused; the pod stays detached: first"))
 
     for obstacle in ("second", "third"):
         record = replace(make_record(), surge=_decode_surge(stored, started_at=0))
-        stored = _encode_surge(state_machine.after_undoing(record, obstacle=obstacle, evicted="").surge)
+        stored = _encode_surge(transitions.after_undoing(record, obstacle=obstacle, evicted="").surge)
 
     assert stored["message"] == "paused, but third"
 

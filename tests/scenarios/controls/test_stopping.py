@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from policies.eviction.reservations import Reservation
-from policies.surge import state_machine
+from policies.surge import transitions
 from policies.values.surges import Cause, SurgePhase
 from simulator.cluster import deployment
 from simulator.kube.faults import Fail
@@ -118,8 +118,8 @@ def fail_starts(site):
     model = decode_record(site.server.all("evictionrecords")[0])
     for name in ("cart", "search"):
         record = replace(model, name=name, pod_uid=name, workload=replace(model.workload, name=name))
-        failed = state_machine.ended(
-            state_machine.giving_back(record, Cause.NOT_READY, ""), SurgePhase.UNDONE, now=site.server.now()
+        failed = transitions.ended(
+            transitions.giving_back(record, Cause.NOT_READY, ""), SurgePhase.UNDONE, now=site.server.now()
         )
         site.server.put(encode_record(failed, OWN))
 

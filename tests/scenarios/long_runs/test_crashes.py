@@ -10,7 +10,7 @@ from descheduler.moves.surge import patches, undo
 from evaluation.crashes.drains import Drainer
 from evaluation.crashes.runs import run
 from policies.drains import answers
-from policies.surge import state_machine
+from policies.surge import last_check, waiting
 from simulator.cluster import SimulatedCluster, node
 
 
@@ -85,10 +85,8 @@ def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
 
 @pytest.mark.slow
 def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
-    monkeypatch.setattr(
-        state_machine, "_why_waiting", lambda new, *_: None if new else (state_machine.Cause.NOT_CREATED, "")
-    )
-    monkeypatch.setattr(state_machine, "last_refusal", lambda *_: None)
+    monkeypatch.setattr(waiting, "find_awaited", lambda *_: None)
+    monkeypatch.setattr(last_check, "last_refusal", lambda *_: None)
     monkeypatch.setattr("descheduler.evictor._check_replacement", lambda *_: None)
 
     assert finds("Ready pods left, expected")

@@ -6,7 +6,7 @@ from contextlib import suppress
 import pytest
 
 from descheduler.moves.surge import patches
-from policies.surge.state_machine import in_phase
+from policies.surge.transitions import in_phase
 from policies.values.pods import NO_EVICT
 from policies.values.surges import DELETION_COST, DETACHED, Cause
 from policies.values.workload_kinds import DEPLOYMENT
