@@ -284,19 +284,14 @@ def last_check_for(
 
 
 class RecordingEvictor:
-    """The evictor for observed moves. It checks each pod and adds it to `recorded` instead of evicting it."""
+    """The evictor for observed moves. It checks each pod, but calls no eviction."""
 
     def __init__(self, api: KubeApi) -> None:
         self._api = api
-        self.recorded: list[Pod] = []
 
     def evict(self, pod: Pod) -> EvictionAnswer:
-        """Read the pod and add it to `recorded`."""
-        seen = recheck_pod(self._api, pod)
-        if seen is not None:
-            return seen
-        self.recorded.append(pod)
-        return EvictionAnswer(AnswerKind.OBSERVED)
+        """Read the pod, and answer whether it would have been evicted."""
+        return recheck_pod(self._api, pod) or EvictionAnswer(AnswerKind.OBSERVED)
 
 
 def recheck_pod(api: KubeApi, pod: Pod) -> EvictionAnswer | None:

@@ -9,8 +9,9 @@ from functools import partial
 from typing import Final
 
 from descheduler.consolidation.load import fully_measured
-from descheduler.consolidation.search import ConsolidationInput, find_consolidation
+from descheduler.consolidation.search import find_consolidation
 from descheduler.consolidation.surge_checks import find_checking_surges_last
+from descheduler.consolidation.survey import ConsolidationInput
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.problem.by_purpose import SolveInput
 from descheduler.plans.problem.objective_limits import limit_steps

@@ -58,7 +58,6 @@ _RETRY_FORBIDDEN: Final = 60.0
 _RETRY_UNMARK: Final = 3600.0
 # After these, nobody may be left to open the node should the autoscaler change its mind.
 _FOR_GOOD: Final = frozenset({OpenCause.SHUTDOWN, OpenCause.SWITCHED_OFF})
-_OPENED: Final = "a node was opened"
 _WARNINGS: Final = frozenset({OpenCause.NOT_REMOVED, OpenCause.NOT_EMPTIED})
 
 
@@ -87,15 +86,14 @@ class ClosedNodeDependencies:
 class ClosedNodeController:
     """Keeps track of the closed nodes. The watch, the cycle and the planner call it from their own threads.
 
-    `disturbances` says when each kind of event that starts a quiet time on every node was last seen. `on_work` is
-    called every few seconds while a closed node still has pods. `last_pods` has the UIDs of the pods that are left to
-    the autoscaler.
+    `on_work` is called every few seconds while a closed node still has pods. `last_pods` has the UIDs of the pods that
+    are left to the autoscaler.
     """
 
     def __init__(self, deps: ClosedNodeDependencies) -> None:
         self._deps = deps
         self._identity = f"{deps.namespace}/{deps.holder}"
-        self.disturbances = {_OPENED: -math.inf}
+        self._opened_by_hand_at = -math.inf
         self._troubles: dict[object, Trouble] = {}  # the newest of each controller, or of each bare pod
         self.on_work: Callable[[], None] = lambda: None
         self.last_pods: frozenset[str] = frozenset()
@@ -127,7 +125,7 @@ class ClosedNodeController:
 
     def troubles(self) -> list[Trouble]:
         """Return the recent events that start a quiet time."""
-        return [*self._troubles.copy().values(), *(Trouble(*pair) for pair in self.disturbances.items())]
+        return [*self._troubles.copy().values(), Trouble("a node was opened", self._opened_by_hand_at)]
 
     def held(self) -> set[str]:
         """Return the nodes that this process has closed, except those that it or an autoscaler is about to act on."""
@@ -160,7 +158,7 @@ class ClosedNodeController:
             self._troubles[Miss, pod.node] = Trouble(f"{pod} missed its objective on {pod.node}", now, movers)
 
     def hear_cycle(self, cluster: Cluster, stranded: Iterable[str]) -> None:
-        """Take a cycle's snapshot, and the UIDs of the pods that should leave a hot node but have no destination."""
+        """Take a cycle's snapshot, and the UIDs of the pods that should leave a busy node but have no destination."""
         stranded = tuple(stranded)
         self._stranded = (*stranded, *{pod.uid: None for miss in self.misses.uncured for pod in miss.movers})
         for pod in filter(None, map(cluster.pods.get, stranded)):
@@ -193,7 +191,7 @@ class ClosedNodeController:
         if closed is None:
             return False
         self._see(closed)
-        deps.metrics.handovers.labels("closed").inc()
+        deps.metrics.removal_steps.labels("closed").inc()
         work = f"; emptying it takes {format_count(moves, 'move')}" if moves else ""
         self._tell(
             node,
@@ -357,7 +355,7 @@ class ClosedNodeController:
         empty = [node for node in own if not pods[node.name]]
         for node in empty:
             if node.name not in self._emptied_at:
-                deps.metrics.handovers.labels("emptied").inc()
+                deps.metrics.removal_steps.labels("emptied").inc()
                 state = "empty but for any pods that are left to a drain" if self.last_pods else "empty"
                 self._tell(node, event_reasons.NODE_EMPTIED, f"{state}, and waits for an autoscaler to remove it")
         self._emptied_at = {node.name: self._emptied_at.get(node.name, now) for node in empty}
@@ -407,7 +405,7 @@ class ClosedNodeController:
             if known is None:
                 self._nudge()
         elif self._closed.pop(node.name, None) is not None and opened_at(node) is None:
-            self.disturbances[_OPENED] = self._deps.now()  # `bayplan give-back` leaves no annotation
+            self._opened_by_hand_at = self._deps.now()  # `bayplan give-back` leaves no annotation
         if (at := opened_at(node)) is None:
             self._opened_at.pop(node.name, None)
         else:
@@ -419,7 +417,7 @@ class ClosedNodeController:
         self._given_up.pop(name, None)
         if self._closed.pop(name, None) is not None and name in self._own:
             _LOG.info("node %s was removed", name)
-            self._deps.metrics.handovers.labels("removed").inc()
+            self._deps.metrics.removal_steps.labels("removed").inc()
         self._own.pop(name, None)
 
     def _nudge(self) -> None:

@@ -4,7 +4,8 @@ from dataclasses import replace
 from typing import Any, Final
 
 from descheduler.consolidation.gains import find_gains
-from descheduler.consolidation.search import ConsolidationInput, find_consolidation
+from descheduler.consolidation.search import find_consolidation
+from descheduler.consolidation.survey import ConsolidationInput
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.solver.solution import Stop
 from policies.eviction.context import preview_context

@@ -24,9 +24,6 @@ from policies.values.formatting import format_count
 from policies.values.resources import CPU, MEMORY
 from sources.runtime import COLLECTOR
 
-__all__ = ["ConsolidationInput", "find_consolidation"]
-
-BY_REQUESTS: Final = "Load is not measured, so this answer uses requests alone"
 _REPEAT_SHARE: Final = 1 / 3  # of the time limit, for each of up to three further solves
 
 
@@ -201,6 +198,6 @@ def _notes(survey: Survey) -> Iterator[str]:
     if why := why_data_is_unknown(cluster) or why_volumes_are_missing(cluster) or why_data_is_not_located(cluster):
         yield f"Nodes may hold data: {why}"
     if not survey.load.in_force:
-        yield BY_REQUESTS
+        yield "Load is not measured, so this answer uses requests alone"
     elif blind := len(survey.load.unmeasured - survey.out_of_service):
         yield f"No pod is moved to {format_count(blind, 'node')} whose load is not measured"

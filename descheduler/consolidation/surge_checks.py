@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import replace
 
-from descheduler.consolidation.search import ConsolidationInput
+from descheduler.consolidation.survey import ConsolidationInput
 from policies.values.consolidation import Consolidation
 from policies.values.pods import Pod
 

@@ -74,7 +74,7 @@ def _in_several_zones(layout: ProblemLayout, closed: Collection[str]) -> Iterato
         (layout.cluster.workload_of[pod.uid], at) for at, pod in enumerate(layout.pods)
     ).items():
         pods = [layout.pods[at] for at in members]
-        # A hand-over that is half done may have added a zone for a moment.
+        # A node that is half emptied may have added a zone for a moment.
         before = {zone_of.get(came_from.get(_key(pod), pod.node), -1) for pod in (*pods, *fixed[ref])} - {-1}
         certain = {zone_of.get(pod.node, -1) for pod in fixed[ref]} - {-1}
         if len(before) > max(1, len(certain)):

@@ -22,10 +22,8 @@ from descheduler.cycle.surges import CycleSurges
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
-from descheduler.records.store import RecordList
 from policies.eviction.reservations import reserve_destination
 from policies.model.loading import LoadedPolicy
-from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Refusal, Victim
 from policies.values.pods import Pod
 
@@ -54,7 +52,7 @@ class MoveStarter:
 
         options = self._eviction_options(victims, state, loaded, patience=patience)
         eviction_deps = self._eviction_dependencies(state, loaded)
-        recheck = self._recheck(victims, state, loaded, at=at)
+        recheck = Recheck(self._deps, self._signals, state, loaded, victims, at=at)
 
         # The re-check may read signals while the planner's thread does, so each call waits for its turn at the reader.
         revalidate = self._signals.turn()(recheck)
@@ -98,8 +96,6 @@ class MoveStarter:
 
     def _draft_record(self, victim: Victim, *, state: CycleState, loaded: LoadedPolicy) -> EvictionRecord:
         record = evicting.draft_record(victim, policy_hash=loaded.hash)
-        if not state.policy.steering.reserve_destination:
-            return record
         context = state.context(own_namespace=self._deps.own_namespace)
         return reserve_destination(record, victim.candidate.pod, context)
 
@@ -132,22 +128,3 @@ class MoveStarter:
             return not is_stopping
 
         return wait
-
-    def _recheck(self, victims: Sequence[Victim], state: CycleState, loaded: LoadedPolicy, *, at: float) -> Recheck:
-        """Return the check that each move must pass right before it starts, since the cluster may have changed."""
-        signals = self._signals
-
-        def evaluate_again(cluster: Cluster, record_list: RecordList) -> CycleState:
-            fresh_state = signals.evaluate(cluster, record_list, loaded)
-            return signals.score_destinations(fresh_state, loaded)
-
-        return Recheck(
-            self._deps,
-            state,
-            evaluate_again,
-            at=at,
-            newest=lambda now: signals.newest(state, loaded, at=now),
-            present=lambda nodes, now: signals.present_load(nodes, state, loaded, at=now),
-            victims=victims,
-            measure_again=partial(signals.measure_again, loaded=loaded),
-        )

@@ -8,7 +8,7 @@
 6. Remember the nodes on which nothing could move, and in a single run wait for the surges.
 7. Report the result: in the log, as Events, as metrics and in the DeschedulerReport.
 
-This module only sets the order. Decisions come from `policies`. Writes go through the evictor, the ledger store, the
+This module only sets the order. Decisions come from `policies`. Writes go through the evictor, the record store, the
 reporter or the event writer.
 """
 
@@ -172,7 +172,7 @@ class Cycle:
         return _Run(loaded=loaded, began=began, state=state, choice=choice, landed=landed, judged=judged)
 
     def _read_state(self, loaded: LoadedPolicy) -> CycleState:
-        """Read the ledger of earlier moves, the cluster, and the signals."""
+        """Read the records of earlier moves, the cluster, and the signals."""
         deps = self._deps
         policy = loaded.policy
         with self._timed("ledger"):
@@ -212,7 +212,7 @@ class Cycle:
         )
 
     def settle(self) -> RecordList | RecordsUnreadable:
-        """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
+        """Read the records, and write any outcomes that are still missing for this process's eviction attempts."""
         record_store = self._deps.record_store
         try:
             return record_store.settle(
@@ -268,16 +268,14 @@ class Cycle:
         """Name the services whose misses hold consolidation up, and the pods that need a node it has closed."""
         deps = self._deps
         policy = state.policy
-        if deps.tell_misses is not None:
-            analysis = state.analysis if policy.consolidates and policy.learns_tolerances else None
-            if analysis:
-                deps.tell_misses(find_misses(analysis.cluster, analysis.tolerances, cpu_use(analysis.saturation)))
-            else:
-                deps.tell_misses(())
-        if deps.tell_node_closer is not None:
-            rules = (outcome.proposal.rule for outcome in outcomes)
-            urgent_rules = {rule for rule in rules if not policy.urgency_of(rule).can_wait}
-            deps.tell_node_closer(state.cluster, stranded_pods(outcomes, state.recovering, urgent_rules))
+        analysis = state.analysis if policy.consolidates and policy.learns_tolerances else None
+        if analysis:
+            deps.tell_misses(find_misses(analysis.cluster, analysis.tolerances, cpu_use(analysis.saturation)))
+        else:
+            deps.tell_misses(())
+        rules = (outcome.proposal.rule for outcome in outcomes)
+        urgent_rules = {rule for rule in rules if not policy.urgency_of(rule).can_wait}
+        deps.tell_node_closer(state.cluster, stranded_pods(outcomes, state.recovering, urgent_rules))
 
     # ------------------------------------------------------------------ act
 

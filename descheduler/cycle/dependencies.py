@@ -65,8 +65,8 @@ class CycleDependencies:
     ask: Callable[[PlanRequest], None] = lambda _: None
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
     rejection: Callable[[], str | None] = lambda: None
-    tell_node_closer: Callable[[Cluster, Iterable[str]], None] | None = None
-    tell_misses: Callable[[Iterable[Miss]], None] | None = None  # those that hold consolidation up
+    tell_node_closer: Callable[[Cluster, Iterable[str]], None] = lambda _cluster, _stranded: None
+    tell_misses: Callable[[Iterable[Miss]], None] = lambda _: None  # those that hold consolidation up
     stops: StopTracker = field(default_factory=StopTracker)
     holds: Callable[[], Mapping[str, EvictionHold]] = dict  # for the daily totals, as are the ended `plans`
     plans: Callable[[], Sequence[Plan]] = tuple

@@ -23,7 +23,7 @@ _NEEDED: Final = frozenset({NODES, PODS, RECORDS})
 
 
 def add_gains(account: Account, state: CycleState, record_list: Iterable[EvictionRecord]) -> Account:
-    """Return the account with one more sample, if that is due. `ledger` includes this cycle's records."""
+    """Return the account with one more sample, if that is due. `record_list` includes this cycle's records."""
     followed = account.followed
     seen = state.analysis
     now = state.cluster.now

@@ -28,7 +28,7 @@ def judge(
     state: CycleState,
     open_reader: _OpenReader,
     *,
-    share: Callable[[Mapping[str, benefit.MeasuredUse]], object] = lambda _: None,
+    share: Callable[[Mapping[str, benefit.MeasuredUse]], object],
 ) -> Landed:
     """Return each move whose next sample was due, with its updated `Verification`.
 

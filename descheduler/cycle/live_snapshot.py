@@ -1,4 +1,4 @@
-"""Takes a snapshot of a live cluster with its ledger and signals, for `snapshot save` and `plan solve --live`."""
+"""Takes a snapshot of a live cluster with its records and signals, for `snapshot save` and `plan solve --live`."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -33,7 +33,7 @@ type SignalReaderFactory = Callable[[Policy, InventoryProvider], OpenReader]
 def take_live_snapshot(
     api: KubeApi, policy: Policy, *, namespace: str, open_signals: SignalReaderFactory, clock: Clock
 ) -> tuple[Snapshot, Mapping[str, str]]:
-    """Return a snapshot of the live cluster with its ledger and signals, and a message for each unreadable input.
+    """Return a snapshot of the live cluster with its records and signals, and a message for each unreadable input.
 
     Raises:
         ApiError: nothing at all can be read.
@@ -75,7 +75,7 @@ def _tolerances(api: KubeApi, namespace: str) -> tuple[Tolerances, dict[str, str
 
 
 def _record_list(api: KubeApi, namespace: str, clock: Clock) -> RecordList | RecordsUnreadable:
-    """Return the ledger, which is empty if the EvictionRecord CRD is not installed."""
+    """Return the records. There are none if the EvictionRecord CRD is not installed."""
     try:
         return RecordStore(api, namespace=namespace, writer="", clock=clock).read()
     except RecordsUnreadable as error:

@@ -4,23 +4,23 @@ This module chooses what must be read again. The rules and the verdict in `polic
 """
 
 import math
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.newest_samples import NewestSamples
+from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, propose
 from descheduler.moves import evicting
 from descheduler.records.store import RecordList
 from policies.buoyancy.saturation import Saturation
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.judging import recheck
+from policies.model.loading import LoadedPolicy
 from policies.plans.beside_moves import PlanClaims
 from policies.rules.registry import Rule, rules_for
 from policies.rules.unchanged_load import NO_LONGER_PROPOSED, OLDEST_CONFIRMED, LoadSinceDecision, can_confirm
-from policies.values.cluster import Cluster
 from policies.values.evictions import Proposal, Refusal, Victim
-from policies.values.pods import Pod
 from policies.values.records import evicted_uid
 from sources.runtime import COLLECTOR
 
@@ -48,23 +48,20 @@ class _Renewal:
 class Recheck:
     """Revalidates each of a cycle's `victims`. `at` (monotonic seconds) is when the cycle started.
 
-    The signals behind the decision serve until they are older than `signals.staleAfter`. After that, `present` reads
-    the load of the moves' nodes, which confirms or refuses each move. Where that is not enough to tell, `again` reads
-    all signals, and the victim's rule must still propose it. `newest` reads the newest samples, which can call a move
-    off after a wait. `measure_again` adds whether a worker is still idle.
+    The signals behind the decision serve until they are older than `signals.staleAfter`. After that, the load of the
+    moves' nodes is read, which confirms or refuses each move. Where that is not enough to tell, all signals are read
+    again, and the victim's rule must still propose it. The newest samples can also call a move off after a wait.
 
     What is read serves all victims for at least one `signals.step`. That counts from the end of the read: otherwise a
     slow Prometheus would be asked again for every victim.
     """
 
     deps: CycleDependencies
+    signals: CycleSignals
     state: CycleState
-    again: Callable[[Cluster, RecordList], CycleState]
+    loaded: LoadedPolicy
+    victims: Sequence[Victim]
     at: float
-    newest: Callable[[float], NewestSamples | None] | None = None
-    present: Callable[[Collection[str], float], Saturation | None] | None = None
-    victims: Sequence[Victim] = ()
-    measure_again: Callable[[Pod, EvictionContext], EvictionContext] = lambda _pod, context: context
     first_renewal_took: float = field(default=0.0, init=False)
     _checked_uids: set[str] = field(default_factory=set, init=False)
     _renewal: _Renewal | None = field(default=None, init=False)
@@ -89,10 +86,10 @@ class Recheck:
 
     def _check_newest_samples(self, victim: Victim) -> Refusal | None:
         """Refuse if the load has ended during a wait for a budget, for earlier victims or for a slow source."""
-        if self.newest is None or self._is_recent(self.at):
+        if self._is_recent(self.at):
             return None
         if not self._is_recent(self._newest_read_at):
-            self._newest_samples = self.newest(self._server_time())
+            self._newest_samples = self.signals.newest(self.state, self.loaded, at=self._server_time())
             if self._newest_samples is not None:  # this reads for all of them at once
                 self._newest_samples.first_refusal([waiting.candidate for waiting in self._waiting(victim)])
             self._newest_read_at = self.deps.clock.monotonic()
@@ -127,7 +124,7 @@ class Recheck:
             proposals = propose(state.only_for(victim.candidate.node), rules, context=context)
             if not _proposes(proposals, victim):
                 return _no_longer_proposed(victim, age=age, needs_signals=needs_signals)
-        context = self.measure_again(victim.candidate.pod, replace(context, victims=done))
+        context = self.signals.measure_again(victim.candidate.pod, replace(context, victims=done), self.loaded)
         return recheck(victim, context, state.standings, state.recovering) or evicting.noting_risks(victim, context)
 
     def _recent_signals(
@@ -151,7 +148,8 @@ class Recheck:
             change = LoadSinceDecision(then=known.analysis, present=present, cluster=context.cluster)
             return change.check(victim, rules[0]) or known
         began = self.deps.clock.monotonic()
-        renewed = self.again(context.cluster, record_list)
+        renewed = self.signals.evaluate(context.cluster, record_list, self.loaded)
+        renewed = self.signals.score_destinations(renewed, self.loaded)
         self._renewal = _Renewal(state=renewed, began=began, ended=self.deps.clock.monotonic())
         self.first_renewal_took = self.first_renewal_took or self._renewal.ended - began
         return renewed
@@ -160,8 +158,9 @@ class Recheck:
         """Return the present scores of a victim's nodes. Those of the victims after it are read with them."""
         known_nodes = () if self._present_load is None else self._present_load.nodes
         is_known = self._is_recent(self._present_read_at) and _nodes_of([victim]).issubset(known_nodes)
-        if self.present is not None and not is_known:
-            self._present_load = self.present(_nodes_of(self._waiting(victim)), self._server_time())
+        if not is_known:
+            nodes = _nodes_of(self._waiting(victim))
+            self._present_load = self.signals.present_load(nodes, self.state, self.loaded, at=self._server_time())
             self._present_read_at = self.deps.clock.monotonic()
         return self._present_load
 

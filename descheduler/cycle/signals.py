@@ -30,7 +30,7 @@ from descheduler.cycle.state import (
 )
 from descheduler.cycle.work_meter import WorkMeter
 from descheduler.records.store import RecordList
-from descheduler.reporting.reporter import hottest_nodes, in_shares, top_users
+from descheduler.reporting.reporter import busiest_nodes, in_shares, top_users
 from policies.buoyancy.memory_growth import GROWTH_SPAN
 from policies.buoyancy.saturation import Saturation, compute_saturation
 from policies.eviction.checks.work_in_progress import find_workers, is_idle, may_be_worker
@@ -192,7 +192,8 @@ class CycleSignals:
             state, pod_use = self._read_pod_use(state, reader, loaded)
             state = self._detect_mixed_clusters(state, loaded)
             state = self._with_use_history(state, loaded)
-            state = self._with_outage_and_overloading_surges(state, loaded)
+            samples = Samples(failure=self._outages.note(state), overloading=self._overloading(state, loaded))
+            state = replace(state, samples=samples)
         with self._timed("evaluate"):
             state = self._analyse_pod_use(state, pod_use, loaded)
         state = self._with_pod_pressure(state, loaded)
@@ -215,12 +216,6 @@ class CycleSignals:
         failures = reader.failures()
         queries = (f"{resource}.{query}" for resource in pod_use for query in ("pod", "pod_age"))
         return state.with_failures(failures, queries), pod_use
-
-    def _with_outage_and_overloading_surges(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Note whether a signal has just gone missing, and which surges have overloaded their destination."""
-        outage = self._outages.note(state)
-        overloading = self._overloading(state, loaded)
-        return replace(state, samples=Samples(failure=outage, overloading=overloading))
 
     def _analyse_pod_use(self, state: CycleState, pod_use: Mapping[str, Grid], loaded: LoadedPolicy) -> CycleState:
         """Add the pods' use to the analysis, and list the top users for the report."""
@@ -361,7 +356,7 @@ class CycleSignals:
     def _with_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Read the workloads' past usage if a move or a plan may follow.
 
-        Reading begins as soon as a node is hot, so that a large cluster has its history when the debounce ends.
+        Reading begins as soon as a node is saturated, so that a large cluster has its history when the debounce ends.
         """
         if (seen := state.analysis) is None:
             return state
@@ -382,13 +377,14 @@ class CycleSignals:
         The subtraction can change which resource is the most contended. It is therefore repeated until the departed
         pods' usage has been read for every resource that the rules need.
         """
+        if (seen := state.analysis) is None:
+            return state
         judged = state
         traces = dict[str, Traces | None]()
         while missing := [name for name in judged.wanted if name not in traces]:
             with self._timed("signals"):
-                reader = self._open_reader(
-                    loaded, replace(state.leavers, traces=state.trace_scope if self._scoped else None)
-                )
+                scope = state.trace_scope(seen) if self._scoped else None
+                reader = self._open_reader(loaded, replace(state.leavers(seen), traces=scope))
                 for name in missing:  # a pod that left before the debounce began is in the rates for another window
                     span = state.policy.debounce + state.policy.signals.resources[name].rate_window
                     traces[name] = reader.traces(name, state.cluster.now, span=span)
@@ -461,29 +457,29 @@ class CycleSignals:
         return replace(state, analysis=replace(state.analysis, pod_pressure=pressure))
 
     def _top_users(self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy) -> Iterator[dict[str, Any]]:
-        """Yield the top users of the hottest nodes, as far as their usage is known without another query.
+        """Yield the top users of the busiest nodes, as far as their usage is known without another query.
 
         The kubelets' samples are all in memory. Other sources were asked only about the nodes that pods may leave.
         A node that is passed over keeps its last users until they are stale, or while its last look is repeated.
         """
         seen = state.analysis
         policy = state.policy
-        if seen is None or not (hot := hottest_nodes(seen.saturation, policy)):
+        if seen is None or not (busiest := busiest_nodes(seen.saturation, policy)):
             return
         now = state.cluster.now
-        asked = {*hot}
+        asked = {*busiest}
         self._users = {
             key: cached
             for key, cached in self._users.items()
             if key[0] in state.repeated or 0 <= now - cached[0] <= policy.signals.stale_after
         }
         if policy.signals.source == "kubelet":
-            names = {str(pod) for node in hot for pod in seen.bound_pods.on(node)}
+            names = {str(pod) for node in busiest for pod in seen.bound_pods.on(node)}
             reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=names))
-            use = {name: reader.pods(name, state.cluster.now) for name in set(hot.values())}
+            use = {name: reader.pods(name, state.cluster.now) for name in set(busiest.values())}
         else:
             asked &= nodes_in_trouble(seen)
-        for node, name in hot.items():
+        for node, name in busiest.items():
             if is_read := node in asked and name in use:
                 pods = seen.bound_pods.on(node)
                 used = {pod.uid: amount for pod in pods if (amount := use[name].newest(str(pod))) is not None}

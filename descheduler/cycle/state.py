@@ -1,4 +1,4 @@
-"""The state of one cycle (cluster, ledger and signals) and the pure functions that derive proposals from it.
+"""The state of one cycle (cluster, records and signals) and the pure functions that derive proposals from it.
 
 An input that could not be read is marked unreadable, and every safety check that needs it refuses.
 """
@@ -27,7 +27,7 @@ from policies.buoyancy.assumed_load import (
 from policies.buoyancy.expected_use import ExpectedUse
 from policies.buoyancy.leftovers import doubt_leftovers
 from policies.buoyancy.node_scores import score_nodes
-from policies.buoyancy.saturation import Anchors, coverage
+from policies.buoyancy.saturation import Anchors
 from policies.eviction.benefit import MeasuredUse
 from policies.eviction.checks.limits import check_node_limits
 from policies.eviction.checks.order import first_halt
@@ -99,7 +99,6 @@ class CycleState:
     history: SignalHistory
     analysis: SignalAnalysis | None = None
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
-    coverage: float | None = None
     troubles: Mapping[str, str] = field(default_factory=dict)
     mixed: str | None = None
     idle: frozenset[str] = frozenset()
@@ -145,7 +144,7 @@ class CycleState:
 
     @property
     def load(self) -> KnownLoad:
-        """What checks need to know of the signals."""
+        """What the safety checks need to know of the signals."""
         measured = () if self.analysis is None else self.analysis.saturation.row
         return KnownLoad(
             measured=measured,
@@ -159,7 +158,7 @@ class CycleState:
         )
 
     def context(self, *, own_namespace: str) -> EvictionContext:
-        """Return the context that the safety checks check candidates against."""
+        """Return the context in which the safety checks judge candidates."""
         return live_context(
             self.cluster,
             self.policy,
@@ -171,27 +170,18 @@ class CycleState:
             lookups=self.lookups,
         )
 
-    @property
-    def leavers(self) -> Inventory:
-        """The inventory for reading the usage of pods that recently left a node: those pods, and all nodes."""
+    def leavers(self, seen: SignalAnalysis) -> Inventory:
+        """Return the inventory for reading the usage of pods that recently left a node: those pods, and all nodes."""
         since = self.cluster.now - self.policy.debounce - settling_time(self.policy)
-        if self.analysis is None:
-            return Inventory(
-                nodes=self.cluster.nodes, pods=departed_load.possible_departures(self.cluster, since=since)
-            )
-        return Inventory(
-            nodes=self.cluster.nodes, pods=departed_load.DepartedSince(self.analysis.bound_pods.by_name, since)
-        )
+        return Inventory(nodes=self.cluster.nodes, pods=departed_load.DepartedSince(seen.bound_pods.by_name, since))
 
-    @property
-    def trace_scope(self) -> TraceScope:
-        """The nodes whose load must be corrected for departed pods, and the pods that are leaving those nodes.
+    def trace_scope(self, seen: SignalAnalysis) -> TraceScope:
+        """Return the nodes whose load must be corrected for departed pods, and the pods that are leaving them.
 
         Only the nodes that the rules evaluate or that `measure_landed` measures are included.
         """
         nodes = _nodes_of(_unmeasured(self))
-        if self.analysis is not None:
-            nodes |= analysis.nodes_of_concern(self.analysis)
+        nodes |= analysis.nodes_of_concern(seen)
         return TraceScope(nodes=nodes, pods=departed_load.leaving_pods(self.cluster, nodes))
 
     def passing_over(self, outcomes: Iterable[Outcome]) -> CycleState:
@@ -271,7 +261,7 @@ class CycleState:
         return replace(self, history=replace(self.history, resources=resources)) if past else self
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> CycleState:
-        """Return the state with these ledger records updated."""
+        """Return the state with these records updated."""
         return replace(self, record_list=replace(self.record_list, records=self.record_list.records.updated(changed)))
 
 
@@ -294,8 +284,7 @@ def evaluate(
     if not len(history.times):
         return state
     seen = analysis.analyse_signals(cluster, history, records=record_list.records, policy=policy, bound_pods=bound_pods)
-    ready = [name for name in seen.saturation.nodes if cluster.nodes[name].ready]
-    return replace(state, analysis=seen, coverage=coverage(seen.saturation, among=ready))
+    return replace(state, analysis=seen)
 
 
 def without_signals(cluster: Cluster, record_list: RecordList, policy: Policy) -> CycleState:
@@ -397,14 +386,13 @@ def history_scope(cluster: Cluster, record_list: RecordList, policy: Policy) -> 
 
 
 def propose(
-    state: CycleState, rules: Iterable[Rule] | None = None, *, context: EvictionContext | None = None
+    state: CycleState, rules: Iterable[Rule], *, context: EvictionContext | None = None
 ) -> tuple[Proposal, ...]:
-    """Return the proposals of the given rules, or of the policy's, in rule order.
+    """Return the proposals of the given rules, in their order.
 
     All are refused if the signals may mix several clusters. The rules share the indexes of `context`.
     """
     given = RuleInput(state.cluster, state.policy, state.analysis, context, only_unlisted=state.for_unlisted)
-    rules = rules_for(state.policy) if rules is None else rules
     proposals = tuple(proposal for rule in rules for proposal in rule.proposals(given))
     if state.mixed is None:
         return proposals
@@ -463,11 +451,8 @@ def measure_landed(state: CycleState) -> Landed:
     if state.analysis is None or not waiting:
         return ()
     rooms = {node: state.analysis.contention.headroom_of(node) for node in _nodes_of(waiting)}
-    figures = verifying.HeadroomAndSlack(
-        headroom={node: room for node, room in rooms.items() if room is not None},
-        slack=slack_after_moves(state),
-    )
-    return verifying.measure(waiting, figures)
+    headroom = {node: room for node, room in rooms.items() if room is not None}
+    return verifying.measure(waiting, headroom=headroom, slack=slack_after_moves(state))
 
 
 def slack_after_moves(state: CycleState) -> Mapping[str, float]:

@@ -120,7 +120,7 @@ def _kind_of(cause: str | Refusal) -> CauseKind | None:
 def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
     """Yield the cluster-wide stops that no operator has asked for.
 
-    Too many unusable nodes are no sign of an outage while an autoscaler removes one that consolidation has handed over.
+    Too many unusable nodes are no sign of an outage while an autoscaler removes one that consolidation has closed.
     """
     stops = (stop for stop in cluster_halts(context) if state_under(stop) not in {State.PAUSED, State.POLICY_REJECTED})
     removing = any(is_being_removed(context.cluster.nodes[name]) for name in context.view.closed)
@@ -260,7 +260,7 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
     # A new policy may have dropped a query.
     metrics.signal_state.clear()
     metrics.signal_age.clear()
-    for name, grid in grids(cycle_state.history):
+    for name, grid in _grids(cycle_state.history):
         rows = [row for node_name, row in grid.row.items() if node_name not in left_out] if left_out else slice(None)
         states = grid.states[rows, -1:]
         ages = grid.ages[rows, -1:]
@@ -280,7 +280,7 @@ def _count_states(records: Iterable[EvictionRecord]) -> collections.Counter[Reco
     return collections.Counter(record.state for record in records)
 
 
-def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
+def _grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
     """Yield the query name and the samples (a `Grid`) of each node query and objective query in a signal history."""
     for name, readings in history.resources.items():
         yield f"{name}.node", readings.node

@@ -131,7 +131,7 @@ def _has_changed(node: str, look: _Look, seen: SignalAnalysis) -> bool:
 
 
 def _still_refused(outcome: Outcome, contexts: _Contexts) -> Outcome | None:
-    """Ask again the safety checks that refused, which needs no query. Return None if one of them has let go."""
+    """Run the safety checks that refused once more, which needs no query. Return None if one has let go."""
     refused = []
     for candidate, before in outcome.refused:
         context = contexts.of(candidate)

@@ -47,8 +47,8 @@ class CycleSurges:
         self,
         deps: CycleDependencies,
         *,
-        measure_again: Callable[[Pod, EvictionContext, LoadedPolicy], EvictionContext] | None = None,
-        is_idle: IdleCheck = lambda _pod, _now: False,
+        measure_again: Callable[[Pod, EvictionContext, LoadedPolicy], EvictionContext],
+        is_idle: IdleCheck,
     ) -> None:
         self._measure_again = measure_again
         self.surge_runner = SurgeRunner(
@@ -70,9 +70,9 @@ class CycleSurges:
     def advance(
         self, record_list: RecordList | RecordsUnreadable, *, recheck: LastCheck | None = None
     ) -> RecordList | RecordsUnreadable:
-        """Advance every unfinished surge and return the updated ledger.
+        """Advance every unfinished surge and return the updated records.
 
-        If the ledger is unreadable, the last known surges are advanced.
+        If the records are unreadable, the last known surges are advanced.
         """
         if isinstance(record_list, RecordsUnreadable):
             self._step_all(recheck)
@@ -81,7 +81,7 @@ class CycleSurges:
         if not self._open:
             return record_list
         stepped = self._step_all(recheck)
-        return replace(record_list, records=record_list.records.updated(stepped.values()))
+        return replace(record_list, records=record_list.records.updated(stepped))
 
     def follow(self, records: Iterable[EvictionRecord]) -> None:
         """Start tracking the surges that a cycle has just begun."""
@@ -203,13 +203,10 @@ class CycleSurges:
     def _is_followed(self, uid: str) -> bool:
         return any(record.pod_uid == uid for record in self._open.values())
 
-    def _step_all(self, recheck: LastCheck | None) -> dict[str, EvictionRecord]:
+    def _step_all(self, recheck: LastCheck | None) -> list[EvictionRecord]:
         if not self._deps.leads():
-            return {}
-        stepped = {}
-        for record in list(self._open.values()):
-            stepped[record.name] = self._step(record, recheck)
-        return stepped
+            return []
+        return [self._step(record, recheck) for record in list(self._open.values())]
 
     def _step(self, record: EvictionRecord, recheck: LastCheck | None) -> EvictionRecord:
         plan = surge_of(record).plan
@@ -241,6 +238,5 @@ class CycleSurges:
         context = self._deps.contexts.reread(victim, record_list, self._deps.policy().policy, self.load)
         if isinstance(context, Refusal):
             return context
-        if self._measure_again is not None:
-            context = self._measure_again(candidate.pod, context, self._deps.policy())
+        context = self._measure_again(candidate.pod, context, self._deps.policy())
         return last_check.last_refusal(candidate, context)

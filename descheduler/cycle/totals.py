@@ -24,7 +24,7 @@ class TotalsCounter:
         self._counted: tuple[object, ...] = ()
 
     def count(self, account: Account, *, state: CycleState, written: Iterable[EvictionRecord]) -> Account:
-        """Return the account after a cycle, which has `written` records since it read the ledger."""
+        """Return the account after a cycle, which has `written` records since it listed them."""
         records = state.record_list.records.updated(written)
         # Older moves have been counted for good. Observed ones are counted in groups, which must stay whole.
         offered = records.recent(after=counts_after(account), besides=is_observed)

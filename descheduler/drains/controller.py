@@ -84,7 +84,7 @@ class DrainController:
         self._finisher = MoveFinisher(api, clock=clock, leads=deps.leads)
         self._obstacles = ObstacleFinder(api, clock=clock, namespace=namespace)
         self._rollouts = RolloutReader(api, clock)
-        self._record_list = RecordStore(api, namespace=namespace, writer="", clock=clock)
+        self._record_store = RecordStore(api, namespace=namespace, writer="", clock=clock)
         self._records: tuple[EvictionRecord, ...] | None = None
         self._index: WorkloadIndex | None = None
         self._nudged = threading.Event()
@@ -223,7 +223,7 @@ class DrainController:
         return next((record.pod for record in records if record.verification.replacement_uid == hold.pod_uid), None)
 
     def _read_records(self, hold: EvictionHold, cluster: Cluster) -> tuple[EvictionRecord, ...] | None:
-        """Return the ledger if a single replica is yet to surge: it may be known to be Ready only as the leader."""
+        """Return the records if a single replica is yet to surge: it may be known to be Ready only as the leader."""
         workload = cluster.workloads.get(hold.workload) if hold.workload else None
         if workload is None or not is_single(workload) or hold.started_at:
             return None
@@ -233,10 +233,8 @@ class DrainController:
         if (at := self._deps.clock.monotonic()) >= self._reads_records_at:
             self._reads_records_at = at + _RECORDS_GOOD_FOR
             try:
-                self._records = self._record_list.read().records
-            except (
-                RecordsUnreadable
-            ) as error:  # a surge in vain costs only time, which waiting for the ledger would too
+                self._records = self._record_store.read().records
+            except RecordsUnreadable as error:  # a surge in vain costs only time, which waiting for them would too
                 _LOG.warning("%s; drains go by what was last read", error)
         return self._records
 

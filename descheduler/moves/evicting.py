@@ -1,7 +1,7 @@
 """Eviction of the chosen victims, with retries, and the lock under which single moves and plans claim.
 
-Each attempt revalidates the victim, writes its record, checks the lease, evicts and records the answer. This order
-makes the ledger safe: no eviction is requested before its record counts against the limits.
+Each attempt revalidates the victim, writes its record, checks the lease, evicts and records the answer. In this
+order, no eviction is requested before its record counts against the limits.
 """
 
 import logging
@@ -272,7 +272,7 @@ class _PendingEviction:
             return refusal or self._claim(done)
 
     def _claim(self, done: tuple[Victim, ...]) -> Victim | Refusal:
-        """Revalidate against the latest ledger and cluster, then write the record if there is none yet."""
+        """Revalidate against the latest records and cluster, then write the record if there is none yet."""
         try:
             record_list = self._deps.record_store.read_again()
         except RecordsUnreadable as error:
@@ -497,7 +497,7 @@ class ReservationWaiter:
     def wait(self, record: EvictionRecord) -> bool:
         """Wait briefly until every live replica has acknowledged a record's reservation. Return whether it had to wait.
 
-        A missing acknowledgement does not stop the move here: the extender keeps any pod off hot nodes.
+        A missing acknowledgement does not stop the move here: the extender keeps any pod off overloaded nodes.
         """
         if record.reserved_for is None:
             return False

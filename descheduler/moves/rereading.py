@@ -121,7 +121,7 @@ class ControlsReader:
             observing=False,
             controls=self.read(policy),
             own_namespace=self.namespace,
-            records=(),  # the ledger has just been checked, and only the controls are asked here
+            records=(),  # they have just been checked, and only the controls are asked here
             load=KnownLoad(),
             lookups=None,
         )

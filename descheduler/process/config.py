@@ -14,18 +14,13 @@ from policies.model.policy import Policy
 from sources.kube.api import KubeApi
 from sources.runtime import Clock, SystemClock
 from sources.signals.prober import RunProbes
-from sources.signals.reader import Inventory, OpenReader
+from sources.signals.reader import InventoryProvider, OpenReader
 
 if TYPE_CHECKING:
     from descheduler.plans.service import OpenSolver
 
-
-class OpenSignals(Protocol):
-    """Opens a policy's signal reader; `inventory` returns the objects whose series are read."""
-
-    def __call__(self, policy: Policy, inventory: Callable[[], Inventory], /) -> OpenReader:
-        """Return a reader."""
-        ...
+type OpenSignals = Callable[[Policy, InventoryProvider], OpenReader]
+"""Opens a policy's signal reader, given a function that returns the objects whose series are read."""
 
 
 class PolicySource(Protocol):

@@ -18,10 +18,10 @@ from typing import Any, Final
 from sources.kube import api
 from sources.kube.api import ApiError, Conflict, KubeApi
 from sources.kube.decode.fields import rfc3339
+from sources.kube.leases import leases_path
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.elector")
-_GROUP: Final = "/apis/coordination.k8s.io/v1"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -191,9 +191,10 @@ class Elector:
         return now - self._seen.since >= rests
 
     def _read(self) -> dict[str, Any] | None:
-        path = f"{_GROUP}/namespaces/{self.terms.namespace}/leases/{self.terms.name}"
         try:
-            return self._api.request("GET", path, timeout=self.terms.retry).body
+            return self._api.request(
+                "GET", leases_path(self.terms.namespace, self.terms.name), timeout=self.terms.retry
+            ).body
         except api.NotFound:
             return None
 
@@ -205,13 +206,13 @@ class Elector:
             "metadata": {"namespace": terms.namespace, "name": terms.name},
             "spec": self._spec({}, holder=terms.holder),
         }
-        path = f"{_GROUP}/namespaces/{terms.namespace}/leases"
-        self._api.request("POST", path, body=body, timeout=terms.retry)
+        self._api.request("POST", leases_path(terms.namespace), body=body, timeout=terms.retry)
 
     def _write(self, lease: Mapping[str, Any], *, holder: str) -> None:
         body = dict(lease) | {"spec": self._spec(lease.get("spec", {}), holder=holder)}
-        path = f"{_GROUP}/namespaces/{self.terms.namespace}/leases/{self.terms.name}"
-        self._api.request("PUT", path, body=body, timeout=self.terms.retry)
+        self._api.request(
+            "PUT", leases_path(self.terms.namespace, self.terms.name), body=body, timeout=self.terms.retry
+        )
 
     def _spec(self, old: Mapping[str, Any], *, holder: str) -> dict[str, Any]:
         now = rfc3339(self._clock.now())

@@ -102,8 +102,8 @@ class Process:
     def run_once(self) -> CycleResult:
         """Run a single cycle, make at most one plan if the policy calls for it, and release the Lease.
 
-        The planning result is stored in `planned`. Without Bayplan's CRDs, a dry run takes no Lease, assumes an empty
-        ledger and writes nothing.
+        The planning result is stored in `planned`. Without Bayplan's CRDs, a dry run takes no Lease, assumes that there
+        are no records, and writes nothing.
 
         Raises:
             CrdsMissing: the policy acts, and the cluster has no EvictionRecords.

@@ -55,7 +55,7 @@ class Wiring:
         self.signals = SignalReaderCache(setting.open_signals)
 
     def do_without_crds(self) -> None:
-        """From now on, build controllers that assume an empty ledger and write nothing."""
+        """From now on, build controllers that see no records and write nothing."""
         setting = self._setting
         self._installed = False
         self._record_store = EmptyRecordStore(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)

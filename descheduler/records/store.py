@@ -1,4 +1,4 @@
-"""The ledger of EvictionRecords: naming, retention, and reading and writing them in the cluster.
+"""EvictionRecords: naming, retention, and reading and writing them in the cluster.
 
 A record is created in the Intent state, before the eviction call. Only the process that created it records the call's
 outcome. If that process never does, the record keeps counting against the limits.
@@ -184,7 +184,7 @@ PERIOD_LABEL: Final = "bayplan.dev/period"
 """A label that groups EvictionRecords by ten minutes, so that old ones can be listed less often."""
 _PERIOD: Final = 600.0
 _GOOD_FOR: Final = 60.0  # seconds for which a record that was edited or deleted by hand may go unnoticed
-_FEWEST_RECORDS: Final = 100  # a smaller ledger is listed as quickly as a part of it
+_FEWEST_RECORDS: Final = 100  # fewer are listed as quickly as a part of them
 _MOST_PERIODS: Final = 400  # keeps the request line far below the 8 KiB that proxies accept
 
 
@@ -204,7 +204,7 @@ class RecordList:
         object.__setattr__(self, "records", as_records(self.records))
 
     def without(self, name: str) -> RecordList:
-        """Return the ledger without one record, so that a retry does not count against itself."""
+        """Return the list without one record, so that a retry does not count against itself."""
         return replace(self, records=self.records.without({name}))
 
 
@@ -234,7 +234,7 @@ def _is_final(record: EvictionRecord) -> bool:
 
 @dataclass(frozen=True)
 class RecordArchive:
-    """The part of the ledger that need not be listed again before each eviction, as of the monotonic time `listed_at`.
+    """The records that need not be listed again before each eviction, as of the monotonic time `listed_at`.
 
     Each record is labelled with the ten-minute period in which it was created. Once a period is long over and all its
     records have their outcome, no process adds to it, and nothing in it can start or stop counting against a limit. A
@@ -274,7 +274,7 @@ class RecordArchive:
         return {"labelSelector": f"{PERIOD_LABEL} notin ({','.join(map(str, self.periods))})"}
 
     def joined_with(self, others: Iterable[EvictionRecord]) -> list[EvictionRecord]:
-        """Return the whole ledger in the order of a list, given the records outside the archive."""
+        """Return all records in the order of a list, given those outside the archive."""
         by_name = self._by_name | {record.name: record for record in others}
         return list(map(by_name.__getitem__, sorted(by_name)))
 
@@ -452,7 +452,7 @@ class RecordStore:
         return at + max(0.0, moment - written)
 
     def settle(self, record_list: RecordList, *, runs: StillRuns) -> RecordList:
-        """Record any outcomes that are still missing for this process's eviction attempts. Return the new ledger.
+        """Record any outcomes that are still missing for this process's eviction attempts. Return the new list.
 
         `runs` returns whether a record's pod is still running, or None if the pod could not be read.
         """
@@ -530,18 +530,15 @@ class RecordStore:
             self.stores_benefits = False
         return "benefit" in stored
 
-    def forget(self, records: tuple[EvictionRecord, ...]) -> int:
+    def forget(self, records: tuple[EvictionRecord, ...]) -> None:
         """Delete expired records, oldest first, up to a limit per call."""
-        gone = 0
         for record in records[:_FORGET_AT_ONCE]:
             body = {"preconditions": {"resourceVersion": record.resource_version}}
             try:
                 self._change("DELETE", record.name, body=body)
                 self._unstored_exits.pop(record.name, None)
-                gone += 1
             except api.ApiError as error:
                 _LOG.warning("failed to delete record %s: %s", record.name, error)
-        return gone
 
     def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> Mapping[str, object]:
         """Write some fields of a record's status, and return the status that the API server stored."""
@@ -551,20 +548,20 @@ class RecordStore:
 
 
 class EmptyRecordStore(RecordStore):
-    """An always-empty ledger for clusters without Bayplan's CRDs.
+    """A store without records, for clusters without Bayplan's CRDs.
 
     It is used only in a dry run without the Lease, where nothing is written.
     """
 
     def read(self) -> RecordList:
-        """Return an empty ledger with time 0, so that the cluster's time is used."""
+        """Return an empty list with time 0, so that the cluster's time is used."""
         return RecordList(records=Records(), now=0.0)
 
 
 def on_one_clock(cluster: Cluster, record_list: RecordList | RecordsUnreadable) -> tuple[Cluster, RecordList]:
-    """Return the cluster and the ledger, with the cluster's `now` set to the later of their two timestamps.
+    """Return the cluster and the records, with the cluster's `now` set to the later of their two timestamps.
 
-    An unreadable ledger is returned empty and marked in the cluster's `unreadable`.
+    Unreadable records are returned as an empty list, and marked in the cluster's `unreadable`.
     """
     if isinstance(record_list, RecordList):
         return replace(cluster, now=max(cluster.now, record_list.now)), record_list

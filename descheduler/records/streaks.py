@@ -1,4 +1,4 @@
-"""Finds the old records that a back-off still counts. Every other reader of the ledger looks back a limited time.
+"""Finds the old records that a back-off still counts. Every other reader of the records looks back a limited time.
 
 A *streak* is a run of records whose length sets a wait. It lives while its newest record is young, and only as many
 records count as it takes to reach the longest wait.

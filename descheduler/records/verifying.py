@@ -1,10 +1,10 @@
 """Verification of earlier evictions: where each replacement landed, whether it is ready, whether the move helped.
 
-The functions are pure. They return updated `Verification` values, which the calling cycle writes to the ledger.
+The functions are pure. They return updated `Verification` values, which the calling cycle writes to the records.
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from descheduler.records import store
 from policies.buoyancy.departed_load import has_left
@@ -84,14 +84,6 @@ def _judge(seen: Verification, pod: Pod, record: EvictionRecord, ready_before: f
     return seen if seen.landing is Landing.TIMED_OUT else replace(seen, ready_at=ready_at)
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class HeadroomAndSlack:
-    """Current headroom by node and slack by pod UID; unknown values are left out."""
-
-    headroom: Mapping[str, float]
-    slack: Mapping[str, float]
-
-
 def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
     """Return the records of completed moves whose effect can now be measured for the first time.
 
@@ -125,32 +117,29 @@ def _awaits_slack(record: EvictionRecord, *, now: float) -> bool:
 
 
 def measure(
-    records: Iterable[EvictionRecord], figures: HeadroomAndSlack
+    records: Iterable[EvictionRecord], *, headroom: Mapping[str, float], slack: Mapping[str, float]
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
     """Return each record with its verification, updated with the headroom and slack measured after the move.
 
-    Only values that are known now and were also recorded before the move are included. The headroom is that of the
-    busier of the two nodes, so the source's own is added for messages.
+    `headroom` is by node, and `slack` by pod UID. Only values that are known now and were also recorded before the move
+    are included. The headroom is that of the busier of the two nodes, so the source's own is added for messages.
     """
     found = []
     for record in records:
         seen = record.verification
-        after = {name: figure for name, figure in _after(record, figures).items() if name in seen.before}
+        figures = {"headroom": _lower_headroom(record, headroom), "slack": slack.get(beneficiary(record))}
+        after = {name: figure for name, figure in figures.items() if figure is not None and name in seen.before}
         if after.keys() - seen.after.keys():
             if "headroom" in after:
-                after[SOURCE_HEADROOM] = figures.headroom[record.node]
+                after[SOURCE_HEADROOM] = headroom[record.node]
             found.append((record, replace(seen, after={**seen.after, **after})))
     return tuple(found)
 
 
-def _after(record: EvictionRecord, figures: HeadroomAndSlack) -> dict[str, float]:
-    # Moving the overload elsewhere is no gain, so use the lower headroom of the two nodes.
+def _lower_headroom(record: EvictionRecord, headroom: Mapping[str, float]) -> float | None:
+    """Moving the overload elsewhere is no gain, so the lower headroom of the two nodes counts."""
     nodes = {record.node, record.verification.node or record.node}
-    rooms = [figures.headroom[node] for node in nodes if node in figures.headroom]
-    headroom = min(rooms) if len(rooms) == len(nodes) else None
-    slack = figures.slack.get(beneficiary(record))
-    both = {"headroom": headroom, "slack": slack}
-    return {name: figure for name, figure in both.items() if figure is not None}
+    return min(headroom[node] for node in nodes) if nodes <= headroom.keys() else None
 
 
 class _ReplacementFinder:

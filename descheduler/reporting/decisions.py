@@ -17,6 +17,7 @@ from policies.eviction.benefit import describe_effect
 from policies.eviction.checks.limits import LIMITS
 from policies.explain.situation import NodeOverload, OpenMiss
 from policies.rules.analysis import SignalAnalysis
+from policies.surge.last_check import EVICTION_API
 from policies.surge.transitions import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
@@ -39,7 +40,6 @@ from policies.values.surges import SurgePhase
 
 _LOG: Final = logging.getLogger("descheduler.telling")
 
-API: Final = "eviction-api"
 _LANDING_REASONS: Final = {
     Landing.MOVED: event_reasons.EVICTION_MOVED,
     Landing.RETURNED: event_reasons.EVICTION_RETURNED,
@@ -76,7 +76,7 @@ class EvictionDecision:
     """The outcome for one eviction candidate, or for a proposal that has no candidates.
 
     For a proposal, `pod` is None, and `workload` and `node` come from the proposal. `reason` says why the eviction was
-    proposed. `rail` and `message` say why it was refused. `answer` is the Eviction API's response.
+    proposed. `check` and `message` say why it was refused. `answer` is the Eviction API's response.
     """
 
     kind: DecisionKind
@@ -129,7 +129,7 @@ class CycleResult:
     status: Status | None = None
     moves: tuple[EvictionRecord, ...] = ()  # the surges that have ended since the last cycle
     judged: tuple[tuple[EvictionRecord, Verification], ...] = ()  # each record as it was, and with one more sample
-    top_users: tuple[Mapping[str, Any], ...] = ()  # of the hottest nodes
+    top_users: tuple[Mapping[str, Any], ...] = ()  # of the busiest nodes
     overloads: Mapping[str, NodeOverload] = field(default_factory=dict)
     overload_wait: float | None = None  # `buoyancy.descheduleAfter`, as adapted to the scrape interval
     misses: Mapping[str, OpenMiss] = field(default_factory=dict)
@@ -221,7 +221,7 @@ def _attempted(proposal: Proposal, attempt: EvictionAttempt) -> EvictionDecision
     refusal = attempt.refusal
     candidate = victim.candidate
     if refusal is None and answer is not None and answer.state is RecordState.REFUSED:
-        refusal = Refusal(API, str(answer))
+        refusal = Refusal(EVICTION_API, str(answer))
     kind = DecisionKind.REFUSED if answer is None else _KINDS.get(answer.state, DecisionKind.REFUSED)
     return EvictionDecision(
         kind=kind,

@@ -11,10 +11,10 @@ import logging
 from collections import OrderedDict
 from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass
-from datetime import UTC, datetime
 from typing import Any, Final, Literal
 
 from policies.values.cluster import WorkloadRef
+from policies.values.handover import format_time
 from policies.values.other_namespaces import confined_to
 from policies.values.pods import Pod
 from policies.values.workload_kinds import KINDS
@@ -95,9 +95,7 @@ class EventWriter:
         namespaces: Callable[[], Container[str] | None] = lambda: None,
     ) -> None:
         self._namespaces = namespaces
-        self.failed = 0
         self._on_failure = on_failure
-        self.left_out = 0
         self._api = api
         self._instance = instance
         self._clock = clock
@@ -107,7 +105,6 @@ class EventWriter:
     def tell(self, notices: Iterable[Notice]) -> int:
         """Write the notices in order, skipping recently written ones, and return how many were written."""
         due = list({notice.event_name: notice for notice in notices if self._due(notice)}.values())
-        self.left_out += max(0, len(due) - self._most)
         return sum(self._write(notice) for notice in due[: self._most])
 
     def _due(self, notice: Notice) -> bool:
@@ -122,7 +119,6 @@ class EventWriter:
             except api.AlreadyExists:
                 self._count_up(f"{path}/{notice.event_name}", notice)
         except api.ApiError as error:
-            self.failed += 1
             self._on_failure()
             _LOG.warning("failed to write event %s on %s %s: %s", notice.reason, notice.kind, notice.name, error)
             return False
@@ -140,7 +136,7 @@ class EventWriter:
         change = {
             "count": int(seen.get("count") or 1) + 1,
             "message": self._published(notice),
-            "lastTimestamp": self._stamp(),
+            "lastTimestamp": format_time(self._clock.now()),
         }
         self._api.request("PATCH", path, body=change, content_type="application/merge-patch+json", timeout=2.0)
 
@@ -148,7 +144,7 @@ class EventWriter:
         involved = {"kind": notice.kind, "name": notice.name, "uid": notice.uid}
         involved |= {"namespace": notice.namespace} if notice.namespace else {}
         version = _API_VERSIONS.get(notice.kind)
-        stamp = self._stamp()
+        stamp = format_time(self._clock.now())
         return {
             "apiVersion": "v1",
             "kind": "Event",
@@ -168,9 +164,6 @@ class EventWriter:
     def _published(self, notice: Notice) -> str:
         """Return as much of the message as the readers of the event's namespace may see."""
         return confined_to(notice.namespace or _NAMESPACE, notice.message, self._namespaces())[:_LONGEST_MESSAGE]
-
-    def _stamp(self) -> str:
-        return datetime.fromtimestamp(self._clock.now(), UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 class MutedEventWriter(EventWriter):

@@ -102,7 +102,7 @@ class Metrics:
             "Downtime after a drain's evictions, by the same outcomes as the ended holds.",
             "outcome",
         )
-        self.handovers = counter(
+        self.removal_steps = counter(
             "consolidation_nodes", "Nodes by step of their removal: closed (tainted), emptied or removed.", "step"
         )
         self.openings = counter("consolidation_openings", "Nodes whose taint was removed again, by cause.", "cause")
@@ -200,7 +200,7 @@ class Metrics:
             self.holds.labels(phase).set(counts.get(phase, 0))
 
     def hold_ended(self, hold: EvictionHold) -> None:
-        """Count a hold that has ended, and its gap if that is known."""
+        """Count a hold that has ended, and its downtime if that is known."""
         self.ended_holds.labels(hold.drainer, hold.outcome).inc()
         if hold.gap is not None:
             self.drain_gaps.labels(hold.outcome).inc(hold.gap)

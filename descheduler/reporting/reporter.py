@@ -231,7 +231,7 @@ class Reporter:
         try:
             seen = self._api.request("GET", path, timeout=5.0).body
         except api.NotFound:
-            body = change(self._object({}))
+            body = change(self._new_report())
             self._api.request("POST", custom_resources.reports_path(self._namespace), body=body, timeout=5.0)
             self.daily = decode_daily_totals(body)
             return
@@ -241,13 +241,13 @@ class Reporter:
         self._written = self._api.request("PUT", path, body=change(seen), timeout=5.0).body or None
         self.daily = decode_daily_totals(self._written or {})
 
-    def _object(self, status: dict[str, Any]) -> dict[str, Any]:
+    def _new_report(self) -> dict[str, Any]:
         return {
             "apiVersion": custom_resources.API_VERSION,
             "kind": "DeschedulerReport",
             "metadata": {"name": NAME, "namespace": self._namespace},
             "spec": {},
-            "status": status,
+            "status": {},
         }
 
 
@@ -383,8 +383,8 @@ def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, 
     return dict(new)
 
 
-def hottest_nodes(saturation: Saturation, policy: Policy) -> dict[str, str]:
-    """Return the few most loaded nodes that take no new pods, the hottest first, each with its busiest resource."""
+def busiest_nodes(saturation: Saturation, policy: Policy) -> dict[str, str]:
+    """Return the few most loaded nodes that take no new pods, the busiest first, each with its busiest resource."""
     scores = np.nan_to_num(saturation.scores[:, :, -1])
     highest = scores.max(axis=0, initial=0.0)
     rows = np.flatnonzero(above(highest, 1 - policy.buoyancy.filter_below)).tolist()

@@ -57,7 +57,7 @@ def find_drain_obstacles(pod: Pod, context: EvictionContext) -> Iterator[DrainOb
     if is_only_observed(pod, context):
         yield DrainObstacle(context.policy.why_observing(pod.namespace), f"add {pod.namespace} to the list enforce")
     if not is_bayplan(pod, context):
-        yield from _find_gaps(pod, ref, context)
+        yield from _find_downtime(pod, ref, context)
         if context.policy.plan.consolidation.keep_zones and _may_lose_zone(pod, ref, context):
             remedy = f"give {ref} a topology spread over {ZONE}"
             yield DrainObstacle(f"a drain might leave {ref} in fewer zones (plan.consolidation.keepZones)", remedy)
@@ -79,7 +79,7 @@ def release_volumes(pod: Pod, ref: WorkloadRef | None) -> str | None:
     return f'if the data may be lost, annotate the pod template of {ref} with {SAFE_VOLUMES}: "{",".join(names)}"'
 
 
-def _find_gaps(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) -> Iterator[DrainObstacle]:
+def _find_downtime(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) -> Iterator[DrainObstacle]:
     """Rely only on a PDB: a held drain passes at its deadline, or if the webhook fails."""
     workload = None if ref is None else context.cluster.workloads.get(ref)
     pdbs = context.view.pdbs_of(pod)

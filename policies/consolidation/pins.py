@@ -42,8 +42,8 @@ _NEVER_WAITED_FOR: Final = frozenset(
 )
 _VETOES: Final = [check for check in _ASKED if check.name == VETOES]
 _OF_DRAINS: Final = [check for check in _ASKED if check.name in IGNORED_BY_DRAINS]
-# `find_drain_obstacles` looks for gaps in their place.
-_ABOUT_GAPS: Final = frozenset({workload.READY_FLOOR, order.NEEDS_SURGE, EVICTS_FIRST})
+# `find_drain_obstacles` looks for downtime in their place.
+_ABOUT_DOWNTIME: Final = frozenset({workload.READY_FLOOR, order.NEEDS_SURGE, EVICTS_FIRST})
 _OWN_FIELDS: Final = frozenset({"name", "uid", "node", "created_at", "bound_at", "started_at", "ready_since"})
 _shared_fields: Final = attrgetter(*(pod_field.name for pod_field in fields(Pod) if pod_field.name not in _OWN_FIELDS))
 
@@ -125,7 +125,7 @@ class PinFinder:
         context = self._context
         candidate = as_candidate(pod)
         for check in _ASKED:
-            if check.name not in IGNORED_BY_DRAINS | _ABOUT_GAPS and (refusal := check.run(candidate, context)):
+            if check.name not in IGNORED_BY_DRAINS | _ABOUT_DOWNTIME and (refusal := check.run(candidate, context)):
                 yield pin_by(pod, refusal, lasting=check.duration_for(candidate, context) is RefusalDuration.LASTING)
         for obstacle in find_drain_obstacles(pod, context):
             yield pin_by(pod, Refusal(NOT_DRAINED, obstacle.message))

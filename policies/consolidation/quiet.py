@@ -1,6 +1,6 @@
 """Decides whether it has been quiet for long enough to close a node. Trouble counts only where a node could help."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator
 from typing import Final, NamedTuple
 
 import numpy as np
@@ -24,12 +24,6 @@ class Trouble(NamedTuple):
     what: str
     at: float
     pods: Collection[Pod] = ()
-
-
-def why_not_quiet(context: EvictionContext, remembered: Mapping[str, float]) -> str | None:
-    """Return why some node may not be closed yet, or None. `remembered` has troubles' times by their description."""
-    troubles = [Trouble(*pair) for pair in remembered.items()]
-    return next(iter(unquiet_nodes(context, troubles).values()), None)
 
 
 def unquiet_nodes(context: EvictionContext, remembered: Collection[Trouble]) -> dict[str, str]:

@@ -64,7 +64,7 @@ class Remedies:
         if len(others) == len(pins):
             return lines
         # An opt-in may also let it surge, or be evicted.
-        return [*lines, *self._for_gap(opted_in(pod) if LIFTED_BY_OPT_IN.intersection(others) else pod)]
+        return [*lines, *self._for_downtime(opted_in(pod) if LIFTED_BY_OPT_IN.intersection(others) else pod)]
 
     def _for_daemon(self, pod: Pod) -> Remedy | None:
         candidate = as_candidate(pod)
@@ -112,10 +112,10 @@ class Remedies:
             return []
         return [f"add {pod.namespace} to the list enforce"]
 
-    def _for_gap(self, pod: Pod) -> list[str | None]:
+    def _for_downtime(self, pod: Pod) -> list[str | None]:
         """Return the changes that let a pod surge or, failing that, let it be evicted."""
         context = self._context
-        if _is_free_of_gaps(pod, context):
+        if _has_no_downtime(pod, context):
             return []
         if (ref := context.cluster.workload_of.get(pod.uid)) is None:
             return [None]
@@ -124,16 +124,16 @@ class Remedies:
         if is_single_worker(as_candidate(pod), with_surge(context, enabled=True)):
             lines.append(f"{opt_in_command(pod, context.cluster, SURGE)}  # {IF_TWO_MAY_RUN}")
             surging = opted_in(pod, SURGE)
-            if _is_free_of_gaps(surging, context):
+            if _has_no_downtime(surging, context):
                 return lines
         enable = "set eviction.surge.enabled to true"
         probe = f"give {ref} a readiness probe"
-        if steps := steps_to_surge(context, partial(_is_free_of_gaps, surging), enable=enable, probe=probe):
+        if steps := steps_to_surge(context, partial(_has_no_downtime, surging), enable=enable, probe=probe):
             return [*lines, *steps]
-        return [self._opt_in(pod, ()) if _is_free_of_gaps(opted_in(pod), context) else None]
+        return [self._opt_in(pod, ()) if _has_no_downtime(opted_in(pod), context) else None]
 
 
-def _is_free_of_gaps(pod: Pod, context: EvictionContext) -> bool:
+def _has_no_downtime(pod: Pod, context: EvictionContext) -> bool:
     pins = PinFinder(context, resting={}).pins_of_move(pod)
     return not any(pin.lasting and _is_lifted_by_surge(pin) for pin in pins)
 

@@ -47,12 +47,12 @@ def why_abandoned(node: Node, *, namespace: str, now: float) -> Opening | None:
 
 
 def outlasts_leader(policy: Policy) -> bool:
-    """Return whether hand-overs pass from one leader to the next, as they must where one can drain the leader."""
+    """Return whether closed nodes pass from one leader to the next, as they must where one can drain the leader."""
     return policy.consolidates and policy.plan.consolidation.last_pods == "leave"
 
 
 def may_take_over(node: Node, policy: Policy, *, namespace: str, now: float) -> bool:
-    """Return whether a new leader continues the hand-over of a node that it finds closed."""
+    """Return whether a new leader takes over a node that it finds closed."""
     ours = closed_by(node).partition("/")[0] == namespace
     return outlasts_leader(policy) and ours and is_closed(node) and now < (closed_until(node) or now)
 
@@ -87,7 +87,7 @@ def pods_that_fit(
 ) -> Iterator[tuple[str, Pod, Opening]]:
     """Yield each of these nodes with each waiting pod that would fit there if it were open.
 
-    Terminating pods count as gone. `stranded` has the UIDs of pods that should leave a hot node, but have no
+    Terminating pods count as gone. `stranded` has the UIDs of pods that should leave a busy node, but have no
     destination.
     """
     wanted = list(_wanting_room(cluster, policy, stranded))

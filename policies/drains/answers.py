@@ -47,10 +47,10 @@ def answer_eviction(
     pod: Pod,
     hold: EvictionHold | None,
     context: EvictionContext,
-    surroundings: Surroundings | None = None,
+    surroundings: Surroundings,
 ) -> Answer:
     """Answer a request to evict a pod, given the pod's latest hold. A dry run always passes, and notes nothing."""
-    answer = _answer(request, pod, hold, context, surroundings or Surroundings(pod, context))
+    answer = _answer(request, pod, hold, context, surroundings)
     if not request.dry_run:
         return answer
     return Answer(
@@ -184,7 +184,7 @@ def _begin(
 
 
 def _spare(pod: Pod, hold: EvictionHold | None, context: EvictionContext, surroundings: Surroundings) -> Answer | None:
-    """Let a pod go if there is no gap to prevent. A detached pod's sibling may be its own new replacement."""
+    """Let a pod go if there is no downtime to prevent. A detached pod's sibling may be its own new replacement."""
     if context.policy.drains.full_capacity or not eligibility.is_evictable(pod, context):
         return None
     held_for = math.inf if hold is None else context.now - hold.requested_at + 1  # conditions have whole seconds

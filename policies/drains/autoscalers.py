@@ -2,7 +2,9 @@
 
 Karpenter buys room for every pod on a node that it removes, except for those with `karpenter.sh/do-not-disrupt`. The
 patch that detaches a pod therefore sets that annotation, as a duration that ends at the hold's deadline. The duration
-ends in `0ns`, by which Bayplan and the fence tell it from an owner's veto. Versions differ while the veto lasts:
+ends in `0ns`, by which Bayplan and its admission policy tell it from an owner's veto.
+
+Versions differ while the veto lasts:
 
 * Up to 1.11, Karpenter knows only the value `true`. It ignores the veto, and counts the pod twice.
 * From 1.12 to 1.14, it keeps retrying the eviction, unless it is restarted.

@@ -78,7 +78,7 @@ def why_not_serving(pod: Pod, context: EvictionContext) -> str | None:
 
 
 def why_cannot_surge(pod: Pod, context: EvictionContext) -> str | None:
-    """Return why a second copy of a pod is impossible or unsafe, as far as the snapshot and the ledger show."""
+    """Return why a second copy of a pod is impossible or unsafe, as far as the snapshot and the records show."""
     obstacle = check_copies(_candidate(pod), context, waived=DRAIN.waives)
     if obstacle is None and add_ons.is_add_on(pod, context.policy):
         return add_ons.why_in_doubt(pod) or why_in_the_way(pod)

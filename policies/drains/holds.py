@@ -5,7 +5,7 @@ returns the pod to its ReplicaSet. In Landed it evicts the pod, because the call
 evicts a pod that has no available replacement.
 
 If a rule or plan has already detached the pod, the hold waits for that replacement, and the move is not undone
-meanwhile. A pod that has left makes its hold Evicted while the workload's gap is measured, and then Done. If the pod
+meanwhile. A pod that has left makes its hold Evicted while the downtime is measured, and then Done. If the pod
 stays, the hold ends as Cancelled. After either, the next eviction starts a new hold.
 """
 
@@ -34,9 +34,6 @@ from policies.values.pods import Pod
 from policies.values.surges import Cause, Surge, SurgePhase
 
 type _Reason = tuple[PassCause, str]
-NOT_READY: Final = "is not Ready"
-NOT_SCHEDULED: Final = "is not scheduled"
-_SILENT: Final = "the caller has stopped retrying"
 _MOST_ADDED: Final = 2  # replicas that an autoscaler on memory may add, as for a rule's surge
 _REVOCABLE: Final = frozenset({PassCause.HALTED, PassCause.STRANDED})
 _STOPS: Final = frozenset({PassCause.OBSERVING, PassCause.CANNOT_SURGE, PassCause.HALTED})
@@ -83,7 +80,7 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     reason = None if is_replaced else next(_reasons_to_pass(hold, pod, state), None)
     keeps_starting = reason is not None and reason[0] is PassCause.DEADLINE and _is_still_starting(hold, pod, context)
     if _is_abandoned(hold, context, is_under_way=reason is None or keeps_starting):
-        cause, message = reason or (None, _SILENT)
+        cause, message = reason or (None, "the caller has stopped retrying")
         return in_phase(hold, HoldPhase.GIVING_BACK if ours else HoldPhase.CANCELLED, context.now, message, cause)
     if reason is None:
         return _while_held(hold, pod, state)
@@ -192,8 +189,9 @@ def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str |
     if new is None or new.terminating:
         return with_cause("its replacement is not Ready", WaitCause.NOT_READY)
     if not new.ready:
-        words, cause = (NOT_READY, WaitCause.NOT_READY) if new.node else (NOT_SCHEDULED, WaitCause.NOT_SCHEDULED)
-        return with_cause(f"its replacement {new.name} {words}{_describe_slow_start(hold, pod, context)}", cause)
+        lacks, cause = ("Ready", WaitCause.NOT_READY) if new.node else ("scheduled", WaitCause.NOT_SCHEDULED)
+        slow_start = _describe_slow_start(hold, pod, context)
+        return with_cause(f"its replacement {new.name} is not {lacks}{slow_start}", cause)
     ready_for = format_duration(steady_after(hold, pod, context))
     return f"its replacement {new.name} has been Ready for less than {ready_for}"
 
@@ -400,15 +398,15 @@ def _after_leaving(hold: EvictionHold, state: HoldState) -> EvictionHold:
     workload = _workload(hold, context)
     if ready:
         since = min(context.now, *(pod.ready_since or 0.0 for pod in ready))
-        # Replicas that left together share one gap.
+        # Replicas that left together share one period of downtime.
         counted = any(other.gap and other.changed_at >= since for other in state.others)
         hold = replace(hold, gap=0.0 if counted else round(max(0.0, since - hold.changed_at), 1))
-    elif workload and workload.wanted and context.now - hold.changed_at < _longest_gap(hold, context):
+    elif workload and workload.wanted and context.now - hold.changed_at < _longest_downtime(hold, context):
         return hold
     return in_phase(hold, HoldPhase.DONE, context.now, hold.message, hold.cause)
 
 
-def _longest_gap(hold: EvictionHold, context: EvictionContext) -> float:
+def _longest_downtime(hold: EvictionHold, context: EvictionContext) -> float:
     """Return for how many seconds to wait for a Ready pod, so that the downtime can be reported."""
     timeout = context.policy.eviction.landing_timeout
     pods = context.view.pods_in(hold.workload)

@@ -146,7 +146,9 @@ class DrainPreviewer:
             return effect
         if why := eligibility.why_not_serving(pod, self._context):
             return Effect(Outcome.NO_GAP, why)
-        return self._predict_gap(pod) if pod.owner else Effect(Outcome.GAP, "it has no controller, so it may be lost")
+        return (
+            self._predict_downtime(pod) if pod.owner else Effect(Outcome.GAP, "it has no controller, so it may be lost")
+        )
 
     def _find_hang(self, pod: Pod) -> Effect | None:
         context = self._context
@@ -160,7 +162,7 @@ class DrainPreviewer:
             return Effect(Outcome.HANGS, f"PDB {pdbs[0]} would wait for a replacement that stays Pending")
         return None
 
-    def _predict_gap(self, pod: Pod) -> Effect:
+    def _predict_downtime(self, pod: Pod) -> Effect:
         if traits_of(pod.owner).finishes:
             return Effect(Outcome.GAP, "its run is interrupted")
         if len(self._count_serving(pod)) > 1:

@@ -93,16 +93,16 @@ def was_avoidable(hold: EvictionHold, settings: Drains) -> bool:
 
 
 def _in_words(totals: dict[str, Any], *, age: float) -> Iterator[str]:
-    def gaps(key: str) -> str:
+    def downtime(key: str) -> str:
         periods = format_count(totals[key]["count"], "period")
         return f"{periods} of downtime ({format_duration(totals[key]['seconds'])} in all)"
 
     outcomes = ", ".join(f"{count} {_OUTCOMES.get(name, name)}" for name, count in totals["outcomes"].items())
     yield f"{outcomes} in the past {format_duration(age)}"
     if totals["gaps"]["count"]:
-        yield gaps("gaps")
+        yield downtime("gaps")
     if totals["avoidableGaps"]["count"]:
-        yield f"enforcing would have saved {gaps('avoidableGaps')}"
+        yield f"enforcing would have saved {downtime('avoidableGaps')}"
     if totals["unmeasured"]:
         yield f"{totals['unmeasured']} not seen Ready again"
     elif not totals["gaps"]["count"] and not totals["avoidableGaps"]["count"]:

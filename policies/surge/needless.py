@@ -27,7 +27,7 @@ def may_become_needless(record: EvictionRecord, policy: Policy) -> bool:
 
 
 def needless_surges(context: EvictionContext) -> Iterator[EvictionRecord]:
-    """Yield the records of the surges to undo. `context` must hold the whole cluster and ledger."""
+    """Yield the records of the surges to undo. `context` must hold the whole cluster and all records."""
     surges = () if context.cluster.unreadable else context.view.records.where(is_surging)
     cheap = (
         record

@@ -42,7 +42,7 @@ def can_spare_early(candidate: Candidate, context: EvictionContext) -> bool:
 def has_good_record(record: EvictionRecord, context: EvictionContext) -> bool:
     """Return whether a surge is its workload's only move, and no earlier replacement has failed.
 
-    `context` must have the whole ledger.
+    `context` must have all records.
     """
     began = record.at if record.surge is None else record.surge.started_at
     others = (other for other in context.view.workload_records(record.workload) if other.name != record.name)

@@ -13,7 +13,7 @@ from simulator.kube.faults import Fail, RecordedCall
 from simulator.kube.objects import Failure
 from simulator.kube.rbac import Grant
 from simulator.kube.server import ApiServer
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.manifests import FILES, LAYOUTS, NAMESPACE, find, rendered, rights
 
 READS = {"get", "list", "watch"}
@@ -101,7 +101,7 @@ def test_scheduler_of_the_base_layout_has_the_extenders_rights_and_kube_schedule
 
 
 def test_descheduler_evicts_and_tells_under_its_roles() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
 
     process.run()
@@ -143,7 +143,7 @@ def refused(calls: list[RecordedCall]) -> list[str]:
 )
 @pytest.mark.expects_blind("could not be read: 403 Forbidden")
 def test_a_right_that_is_missing_costs_what_needs_it_and_nothing_else(kind: str) -> None:
-    site = hot()
+    site = saturated_site()
     denied = Fail(Failure(403, "Forbidden", f"{kind} is forbidden"))
     site.server.faults.add(denied, path=f"*/{kind}", times=inf)
 

@@ -30,7 +30,7 @@ def killed() -> None:
 
 @dataclass
 class Process:
-    """One descheduler process: its elector, its ledger and its hands; a restart is a new one."""
+    """One descheduler process: its elector, its record store and its hands; a restart is a new one."""
 
     server: ApiServer
     name: str = "a"

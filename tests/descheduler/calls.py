@@ -51,7 +51,7 @@ def nothing() -> None:
 
 
 def scene(**eviction: Any) -> Site:
-    """Return a cluster with two hot nodes, each with two pods that could go, and only n3 to take them."""
+    """Return a cluster with two saturated nodes, each with two pods that could go, and only n3 to take them."""
     demands = {"web": 1.5, "api": 1.0, "db": 1.4, "log": 0.9}
     site = Site(policy=policy(limits=LIMITS, **eviction), demands=demands, place=lambda _: "n3")
     site.others = {"n1": 2.1, "n2": 2.2, "n3": 0.0, "rest": -6.0}

@@ -1,4 +1,4 @@
-"""What tests of whole cycles share: a cluster with one hot node, who was refused and why, when calls came in."""
+"""What tests of whole cycles share: a cluster with one saturated node, who was refused and why, when calls came in."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -9,7 +9,7 @@ from tests.descheduler.site import Process, Site, policy
 TEN_MINUTES = 600.0
 
 
-def hot(**eviction: Any) -> Site:
+def saturated_site(**eviction: Any) -> Site:
     """Return a cluster whose n1 has a demand of 4.6 of 4 cores, `web-0` taking the most; n2 and n3 are idle."""
     site = Site(policy=policy(**eviction), demands={"web": 1.5, "api": 1.0}, others={"n1": 2.1, "rest": -1.5})
     site.add("web", "n1", "rest", "rest")

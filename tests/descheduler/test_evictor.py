@@ -152,7 +152,6 @@ def test_observing_reads_the_pod_and_calls_nothing(server: ApiServer, put_pod: P
     seen, gone = evictor.evict(pod), evictor.evict(make_pod("web-9"))
 
     assert (seen.kind, gone.kind) == (AnswerKind.OBSERVED, AnswerKind.GONE)
-    assert evictor.recorded == [pod]
     assert verbs(server) == ["get pods", "get pods"]
 
 

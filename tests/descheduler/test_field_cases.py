@@ -1,4 +1,4 @@
-"""Field cases about a whole process, or about goals that Bayplan does not have: for those nobody is evicted."""
+"""Field cases about a whole process, or about aims that Bayplan does not have: for those nobody is evicted."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from policies.model.policy import Policy
 from policies.values.pods import Phase
 from tests.builders import NOW
 from tests.descheduler.builders import make_policy
-from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.cycles import refusals, saturated_site
 from tests.descheduler.site import CPU, Process, Site, policy
 from tests.raw import raw_pdb, raw_pod
 
@@ -96,7 +96,7 @@ def test_fc_029_a_single_replica_stays_and_its_workload_is_not_touched() -> None
 
 @pytest.mark.parametrize("value", ["false", "no", ""])
 def test_fc_035_the_annotation_of_another_descheduler_protects_unless_it_says_true(value: str) -> None:
-    site = hot()
+    site = saturated_site()
     site.edit("pods", "web-0", {"metadata": {"annotations": {"descheduler.alpha.kubernetes.io/evict": value}}})
     process = site.process()
 
@@ -107,7 +107,7 @@ def test_fc_035_the_annotation_of_another_descheduler_protects_unless_it_says_tr
 
 
 def test_fc_040_a_policy_that_selects_batch_pods_moves_no_others() -> None:
-    site = hot()
+    site = saturated_site()
     scope = {"podSelector": {"matchLabels": {"tier": "batch"}}}
     site.policy = make_policy(
         signals={"resources": {"cpu": CPU}},
@@ -129,7 +129,7 @@ def shipped(**eviction: Any) -> Policy:
 
 
 def test_fc_043_by_default_a_minute_of_heat_moves_nobody_and_ten_minutes_one() -> None:
-    site = hot()
+    site = saturated_site()
     site.policy = shipped()
     others = site.others
     process = site.process()
@@ -151,7 +151,7 @@ def test_fc_043_by_default_a_minute_of_heat_moves_nobody_and_ten_minutes_one() -
 
 
 def test_fc_064_a_pod_that_waits_on_a_dead_node_is_left_alone() -> None:
-    site = hot()
+    site = saturated_site()
     site.server.put(raw_pod("stuck", node="n3", phase=Phase.PENDING, ready=False, bound_at=NOW - 1560))
     site.edit("nodes", "n3", {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}})
     site.demands["stuck"] = 0.0
@@ -165,7 +165,7 @@ def test_fc_064_a_pod_that_waits_on_a_dead_node_is_left_alone() -> None:
 
 
 def test_fc_065_a_selector_that_matches_nobody_is_named_for_everybody() -> None:
-    site = hot()
+    site = saturated_site()
     scope = {"podSelector": {"matchLabels": {"tier": "nobody"}}}
     site.policy = make_policy(signals={"resources": {"cpu": CPU}}, scope=scope, enforce=["*"])
 

@@ -13,7 +13,7 @@ from sources.kube.custom_resources import records_path
 from sources.kube.informers import ClusterWatch, WatchSettings
 from tests.builders import NOW
 from tests.descheduler.calls import at_call, calls_of_a_cycle, scene
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import OWN, Process, Site, policy
 from tests.descheduler.stops import BUSY
 from tests.manifests import rights
@@ -145,9 +145,9 @@ CHANGES: Final[dict[str, tuple[Change, str]]] = {
 @pytest.mark.parametrize("name", CHANGES)
 def test_what_a_check_would_have_said_it_says_before_the_call(name: str) -> None:
     change, check = CHANGES[name]
-    site = hot(fallBack="none", limits=[{"scope": "node", "max": 1, "window": "10m"}])
+    site = saturated_site(fallBack="none", limits=[{"scope": "node", "max": 1, "window": "10m"}])
     process = site.process()
-    # the ledger is listed first for the decision and then again for the act
+    # the records are listed first for the decision and then again for the act
     site.server.faults.add(Before(lambda: None), method="GET", path="*/evictionrecords")
     site.server.faults.add(Before(lambda: change(site)), method="GET", path="*/evictionrecords")
 
@@ -159,7 +159,7 @@ def test_what_a_check_would_have_said_it_says_before_the_call(name: str) -> None
 
 
 def test_a_stateful_sets_pod_that_came_again_under_its_name_is_another_pod() -> None:
-    site = hot(fallBack="none")
+    site = saturated_site(fallBack="none")
     process = site.process()
 
     def again() -> None:
@@ -197,8 +197,8 @@ def test_a_policy_that_pauses_stops_what_the_last_one_decided_up_to_the_very_cal
 
 
 @pytest.mark.slow
-def test_fc_025_a_node_that_is_still_hot_when_the_budget_is_back_gives_up_its_pod() -> None:
-    site = hot(retryFor="10m")
+def test_fc_025_a_node_that_is_still_saturated_when_the_budget_is_back_gives_up_its_pod() -> None:
+    site = saturated_site(retryFor="10m")
     site.server.faults.add(BUSY, path="*/eviction", times=float("inf"))
     site.clock.call_after(240, site.server.faults.clear)
 
@@ -209,7 +209,7 @@ def test_fc_025_a_node_that_is_still_hot_when_the_budget_is_back_gives_up_its_po
 
 
 def test_waiting_for_a_budget_does_not_outlast_the_reason() -> None:
-    site = hot(retryFor="10m")
+    site = saturated_site(retryFor="10m")
     site.server.faults.add(BUSY, path="*/eviction", times=float("inf"))
     site.clock.call_after(50, lambda: site.others.update(n1=0.0))
     site.clock.call_after(120, site.server.faults.clear)
@@ -224,7 +224,7 @@ def test_waiting_for_a_budget_does_not_outlast_the_reason() -> None:
 
 @pytest.mark.parametrize("jump", [-600.0, -90.0])
 def test_a_server_clock_that_is_set_back_keeps_no_reason_alive(jump: float) -> None:
-    site = hot(retryFor="10m")
+    site = saturated_site(retryFor="10m")
     site.server.faults.add(BUSY, path="*/eviction", times=float("inf"))
     site.clock.call_after(20, lambda: setattr(site.server, "skew", jump))
     site.clock.call_after(50, lambda: site.others.update(n1=0.0))
@@ -263,7 +263,7 @@ def blind() -> Iterator[Callable[[Site], Process]]:
         assert watch.join(10)
 
 
-# The ledger is listed each time anyway. An upgrade shows on many nodes, of which only two are read again.
+# The records are listed each time anyway. An upgrade shows on many nodes, of which only two are read again.
 UNSEEN: Final = [name for name in CHANGES if not name.startswith(("another process", "an upgrade"))]
 
 
@@ -271,7 +271,7 @@ UNSEEN: Final = [name for name in CHANGES if not name.startswith(("another proce
 @pytest.mark.parametrize("name", UNSEEN)
 def test_no_silent_watch_hides_what_protects_the_victim(name: str, blind: Callable[[Site], Process]) -> None:
     change, check = CHANGES[name]
-    site = hot(fallBack="none", limits=[{"scope": "node", "max": 1, "window": "10m"}])
+    site = saturated_site(fallBack="none", limits=[{"scope": "node", "max": 1, "window": "10m"}])
     process = blind(site)
     site.demands, site.signals = {}, site.measured()
     change(site)
@@ -283,7 +283,7 @@ def test_no_silent_watch_hides_what_protects_the_victim(name: str, blind: Callab
 
 
 def test_a_watch_that_is_only_behind_evicts_as_ever(blind: Callable[[Site], Process]) -> None:
-    site = hot()
+    site = saturated_site()
     process = blind(site)
 
     process.run()

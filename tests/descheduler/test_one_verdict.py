@@ -61,7 +61,7 @@ def came_from(node, *, ago):
 SPOILED = {
     "sick": {"n2": {"conditions": (NodeCondition(type="KernelDeadlock", status="True"),)}},
     "flapping": {"n2": {"ready_since": NOW - 20}},
-    "congested": {"demands": {"n1": 4.6, "n2": 3.8, "n3": 1.5}},
+    "overloaded": {"demands": {"n1": 4.6, "n2": 3.8, "n3": 1.5}},
     "unmeasured": {"demands": {"n1": 4.6, "n3": 1.5}},
     "left": {"records": [came_from("n2", ago=3000)]},
     "relieved": {"records": [make_record("other-0", workload="other", node="n2", ago=600, rule="memory")]},
@@ -106,13 +106,13 @@ def test_a_suspect_is_the_last_resort_of_a_repair_and_of_a_disabled_objective(ki
 
 def test_no_room_is_made_for_a_pending_pod_on_a_node_that_has_filled_up_meanwhile():
     pending = [make_pod("api-0", node=None, workload="api", cpu=4000)]
-    cool, hot = (Scene(pods=pending, demands={"n1": cores, "n2": 0.5, "n3": 0.5}) for cores in (1.0, 3.9))
+    cool, saturated = (Scene(pods=pending, demands={"n1": cores, "n2": 0.5, "n3": 0.5}) for cores in (1.0, 3.9))
     built = build(under_plan(cool.context))
     plan = to_plan(built, paper.solution(paper.placing(built, web_0="n2", api_0="n1")), paper.TEMPLATE)
 
     assert check_awaited_room(plan, "n1", cool.context, PENDING_PODS) is None
-    assert check_awaited_room(plan, "n1", hot.context, PENDING_PODS) == validate_plan(plan, hot.context)
-    assert "n1, the target of default/api-0, is ruled out" in validate_plan(plan, hot.context).message
+    assert check_awaited_room(plan, "n1", saturated.context, PENDING_PODS) == validate_plan(plan, saturated.context)
+    assert "n1, the target of default/api-0, is ruled out" in validate_plan(plan, saturated.context).message
 
 
 def test_pod_may_go_back_after_an_hour():
@@ -124,7 +124,7 @@ def test_pending_pod_may_take_an_unmeasured_node_but_not_an_overloaded_one():
         scene = Scene(pods=[make_pod("api-0", node=None, workload="api")], **SPOILED[fault])
         return paper.eligible(build(under_plan(scene.context), measured=scene.measured), "api-0")
 
-    assert (nodes("unmeasured"), nodes("congested"), nodes("sick")) == (["n2", "n3"], ["n3"], ["n3"])
+    assert (nodes("unmeasured"), nodes("overloaded"), nodes("sick")) == (["n2", "n3"], ["n3"], ["n3"])
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
 """Safety checks that go by what a real controller has written, and how their refusals reach the API server.
 
-The other checks, and loads that change, are in tests/descheduler/cycle/test_hot_nodes.py and test_soft_limits.py.
+The other checks, and loads that change, are in tests/descheduler/cycle/test_saturated_nodes.py and test_soft_limits.py.
 """
 
 from controlplane import objects

@@ -21,7 +21,7 @@ from sources.kube.report.totals import DAILY_TOTALS
 from tests.bayplan.explain.commands import Api
 from tests.builders import NOW
 from tests.descheduler.builders import landed, make_record
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import OWN
 from tests.manifests import DEPLOY
 from tests.reported_totals import month, report_with, totals_of
@@ -99,7 +99,7 @@ def test_a_period_that_the_totals_do_not_match_is_named(report, since, days, wor
 
 
 def test_the_command_and_the_leaders_metric_show_what_the_descheduler_stored(report):
-    site = hot()
+    site = saturated_site()
     process = site.process()
 
     for after in (0, 120):  # the report is created, then replaced

@@ -5,7 +5,8 @@ from collections import Counter
 from dataclasses import replace
 
 from descheduler.consolidation.recheck import check_moves
-from descheduler.consolidation.search import ConsolidationInput, find_consolidation
+from descheduler.consolidation.search import find_consolidation
+from descheduler.consolidation.survey import ConsolidationInput
 from descheduler.plans.measurements import NOTHING_MEASURED
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Pdb, WorkloadRef

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from policies.consolidation.batches import next_moves, seconds_needed
-from policies.consolidation.quiet import Trouble, unquiet_nodes, why_not_quiet
+from policies.consolidation.quiet import Trouble, unquiet_nodes
 from policies.consolidation.reopening import why_abandoned, why_overdue
 from policies.eviction.checks.order import first_refusal
 from policies.values.cluster import CLOSED_TAINT
@@ -146,12 +146,14 @@ def opened(cause, ago):
 def test_quiet_time(node, pending_for, remembered, expected):
     more = [] if pending_for is None else [make_pod("late", node=None, unschedulable_since=NOW - pending_for)]
 
-    why = why_not_quiet(context_of(cluster_of(nodes={"n1": node}, more=more)), remembered)
+    troubles = [Trouble(*pair) for pair in remembered.items()]
+    unquiet = unquiet_nodes(context_of(cluster_of(nodes={"n1": node}, more=more)), troubles)
+    why = next(iter(unquiet.values()), None)
 
     assert why is None if expected is None else expected in why
 
 
-def test_only_a_failed_hand_over_rests_the_node():
+def test_only_a_failed_closing_rests_the_node():
     rests = [rests_until(make_node(**opened(cause, 0))) for cause in ("not-removed", "cannot-empty", "pod-pending")]
 
     assert rests == [NOW + 48 * 3600, NOW + 6 * 3600, None]

@@ -149,7 +149,7 @@ def test_a_masked_zone_is_still_a_zone():
     assert nodes_with_data(mask(Snapshot(cluster=cluster), salt="s").cluster) == {}
 
 
-def test_a_volume_that_appears_on_a_closed_node_ends_its_hand_over():
+def test_a_volume_that_appears_on_a_closed_node_opens_it():
     refusal = check_moves(context_of(with_volume(LOCAL | on(HOST, "n3"))), (), ["n3"], measured=NOTHING_MEASURED)
 
     assert refusal.message == "n3 must stay: it holds the volume pv of PVC default/data"

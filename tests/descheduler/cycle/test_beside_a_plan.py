@@ -16,7 +16,7 @@ from simulator.kube.objects import Failure
 from tests.descheduler.acts import EVICTIONS, RECORDS
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycle.daily_load import site_of
-from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.cycles import refusals, saturated_site
 from tests.descheduler.site import WIDE
 from tests.descheduler.surging import layout, single
 from tests.policies.eviction.scenes import CLEAN_UP, RESTART, assert_says, scene
@@ -66,7 +66,7 @@ def moved(process):
     ],
 )
 def test_move_takes_what_the_plan_leaves(entries, move):
-    process = hot().process()
+    process = saturated_site().process()
     ended = begin(process, "periodic", *entries)
 
     assert (moved(process), ended) == ([move], [])
@@ -81,7 +81,7 @@ def test_move_takes_what_the_plan_leaves(entries, move):
     ],
 )
 def test_move_waits_for_a_plan_as_urgent_that_needs_the_same(trigger, entries, hold):
-    process = hot().process()
+    process = saturated_site().process()
     ended = begin(process, trigger, *entries, hold=hold)
 
     assert (refusals(process)["web-0"], process.site.evictions(), ended) == ("plan-active", [], [])
@@ -89,7 +89,7 @@ def test_move_waits_for_a_plan_as_urgent_that_needs_the_same(trigger, entries, h
 
 @pytest.mark.parametrize("entries", [(awaiting("n2"), awaiting("n3")), (leaving("web"),)])
 def test_urgent_move_ends_a_plan_that_can_wait_and_goes_in_the_same_cycle(entries):
-    process = hot().process()
+    process = saturated_site().process()
     ended = begin(process, "keep-room", *entries)
 
     assert (moved(process), ended) == ([("web-0", "n2")], ["the move of default/web-0 by the rule buoyancy"])
@@ -99,7 +99,7 @@ def test_urgent_move_ends_a_plan_that_can_wait_and_goes_in_the_same_cycle(entrie
 
 @pytest.mark.parametrize(("trigger", "evicted"), [("periodic", []), ("keep-room", ["web-0"])])
 def test_steps_to_come_keep_their_place_except_against_a_more_urgent_move(trigger, evicted):
-    site = hot(limits=[{"scope": "cluster", "max": 1, "window": "1h"}])
+    site = saturated_site(limits=[{"scope": "cluster", "max": 1, "window": "1h"}])
     site.demands["other"] = 0.0
     site.add("other", "rest", "rest")
     process = site.process()
@@ -111,7 +111,7 @@ def test_steps_to_come_keep_their_place_except_against_a_more_urgent_move(trigge
 
 
 def test_plan_cannot_claim_between_a_moves_check_and_its_record_but_can_during_its_retries():
-    site, entered = hot(), []
+    site, entered = saturated_site(), []
     process = site.process()
     site.server.faults.add(Before(lambda: entered.append(process.gate.enter("plan-0"))), method="POST", path=RECORDS)
     site.server.faults.add(Fail(Failure(429, "TooManyRequests", "busy", retry_after=1)), path=EVICTIONS)

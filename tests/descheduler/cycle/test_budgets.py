@@ -4,13 +4,13 @@ import pytest
 
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
-from tests.descheduler.cycles import TEN_MINUTES, eviction_times, hot, most_within, refusals
+from tests.descheduler.cycles import TEN_MINUTES, eviction_times, most_within, refusals, saturated_site
 from tests.descheduler.site import Site, policy
 
 
 def test_two_single_runs_share_budgets_and_cool_downs() -> None:
     limits = [{"scope": "cluster", "max": 1, "window": "10m"}]
-    site = hot(limits=limits)
+    site = saturated_site(limits=limits)
     first = site.process("run-1")
     first.run()
     first.elector.release()
@@ -65,7 +65,7 @@ def test_fc_032_the_second_pod_of_a_workload_waits_until_the_first_ones_replacem
 
 def test_fc_033_an_eviction_that_never_ends_times_out_and_frees_its_place() -> None:
     text = 'admission webhook "virt" denied the request: Eviction triggered evacuation of VMI "default/web-0"'
-    site = hot(landingTimeout="10m")
+    site = saturated_site(landingTimeout="10m")
     site.server.faults.add(Fail(Failure(429, "TooManyRequests", text)), path="*/eviction")
     process = site.process()
     process.run()
@@ -84,7 +84,7 @@ def test_fc_033_an_eviction_that_never_ends_times_out_and_frees_its_place() -> N
 
 def test_fc_084_an_evacuation_in_the_background_fills_the_nodes_budget() -> None:
     text = 'admission webhook "virt" denied the request: Eviction triggered evacuation of VMI "default/vm"'
-    site = hot(limits=[{"scope": "node", "max": 1, "window": "10m"}])
+    site = saturated_site(limits=[{"scope": "node", "max": 1, "window": "10m"}])
     site.server.faults.add(Fail(Failure(429, "TooManyRequests", text)), path="*/eviction", times=float("inf"))
     process = site.process()
 
@@ -97,7 +97,7 @@ def test_fc_084_an_evacuation_in_the_background_fills_the_nodes_budget() -> None
 
 @pytest.mark.slow
 def test_fc_001_a_pod_that_no_node_suits_better_goes_once_until_there_is_another_node() -> None:
-    site = hot(coolDown={"initial": "10m", "max": "6h"}, fallBack="none")
+    site = saturated_site(coolDown={"initial": "10m", "max": "6h"}, fallBack="none")
     site.edit("nodes", "n3", {"spec": {"unschedulable": True}})
     site.place = lambda _: "n1"
     process = site.process()

@@ -9,14 +9,14 @@ from policies.model.signals import Signals
 from policies.values.evictions import Landing
 from policies.values.resources import Resources
 from tests.builders import NOW
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.scripted import ScriptedSignals
 from tests.descheduler.site import Site
 from tests.raw import raw_pod
 
 
 def test_the_pod_that_takes_most_of_the_contested_resource_is_evicted() -> None:
-    site = hot()
+    site = saturated_site()
 
     (line,) = site.process().run().decisions
 
@@ -26,7 +26,7 @@ def test_the_pod_that_takes_most_of_the_contested_resource_is_evicted() -> None:
 
 
 def test_a_quiet_cluster_is_left_alone_and_costs_no_pod_query() -> None:
-    site = hot()
+    site = saturated_site()
     site.others["n1"] = 0.5
 
     result = site.process().run()
@@ -35,7 +35,7 @@ def test_a_quiet_cluster_is_left_alone_and_costs_no_pod_query() -> None:
 
 
 def test_load_that_left_on_its_own_evicts_nobody() -> None:
-    site = hot()
+    site = saturated_site()
     calm = site.measured()
     calm.left, calm.left_from = {"default/batch": 1.0}, {"default/batch": frozenset({"n1"})}
     site.demands = {}
@@ -47,7 +47,7 @@ def test_load_that_left_on_its_own_evicts_nobody() -> None:
 
 
 def test_the_landing_is_found_by_a_later_run_and_told_on_the_workload() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     process.run()
 
@@ -66,7 +66,7 @@ def test_the_landing_is_found_by_a_later_run_and_told_on_the_workload() -> None:
 
 
 def test_before_and_after_are_measured_on_the_new_placement_only() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     process.run()
 
@@ -81,7 +81,7 @@ def test_before_and_after_are_measured_on_the_new_placement_only() -> None:
 
 
 def test_fc_004_a_pod_that_comes_back_is_counted_as_returned_and_told() -> None:
-    site = hot(coolDown={"initial": "5m", "max": "6h"})
+    site = saturated_site(coolDown={"initial": "5m", "max": "6h"})
     site.place = lambda _: "n1"
     process = site.process()
     process.run()
@@ -153,7 +153,7 @@ def test_a_limited_pod_that_misses_its_objective_is_judged_by_its_past(past, evi
 def test_pauses_between_cycles_do_not_matter_for_what_is_decided() -> None:
     decided = []
     for parts in ((90,), (30, 30, 30)):
-        site = hot()
+        site = saturated_site()
         process = site.process()
         for pause in itertools.chain((0,), parts):
             process.run(after=pause)
@@ -166,7 +166,7 @@ def test_pauses_between_cycles_do_not_matter_for_what_is_decided() -> None:
 
 
 def test_plans_that_follow_each_other_closely_leave_a_cycle_its_turn() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     assert process.gate.enter("plan-0")
 
@@ -183,7 +183,7 @@ def test_plans_that_follow_each_other_closely_leave_a_cycle_its_turn() -> None:
 
 
 def test_cycle_does_not_wait_for_a_plan_beyond_the_next_one() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     assert process.gate.enter("plan-1")
     began = site.clock.monotonic()
@@ -195,7 +195,7 @@ def test_cycle_does_not_wait_for_a_plan_beyond_the_next_one() -> None:
 
 
 def test_cycle_without_a_victim_waits_for_no_plan() -> None:
-    site = hot()
+    site = saturated_site()
     site.others["n1"] = 0.5
     process = site.process()
     assert process.gate.enter("plan-1")

@@ -89,7 +89,7 @@ def test_small_pod_is_no_scapegoat_for_a_protected_one():
     assert [line.check for line in decide(site)] == ["ready-floor", "bystander"]
 
 
-def test_node_that_is_not_hot_now_gives_no_pod_whatever_its_history():
+def test_node_that_is_not_saturated_now_gives_no_pod_whatever_its_history():
     site = site_of({"n1": 0.8, "n2": 0.1, "n3": 0.1}, {"web": ("n1", 1.2)}, past={"web": 3.5})
 
     assert decide(site) == ()

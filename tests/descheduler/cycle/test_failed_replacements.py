@@ -15,8 +15,8 @@ from tests.policies.situations import make_candidate, make_record, make_situatio
 DAY = 86_400.0
 
 
-def hot(*apps):
-    """Return a cluster whose n1 stays hot, with three pods of each app there, and in which no new pod starts."""
+def saturated_site(*apps):
+    """Return a cluster whose n1 stays saturated, with three pods of each app there, and in which no new pod starts."""
     site = Site(policy=policy(), demands=dict.fromkeys((*apps, "other"), 0.3), start_after=10 * DAY)
     site.others = {"n1": 4.6 - 0.3 * len(apps), "rest": -3.0}
     for app in apps:
@@ -43,7 +43,7 @@ def set_ready(site, pod, ready="True"):
 @pytest.mark.slow
 @pytest.mark.parametrize("node", ["n2", "n1", None], ids=["bound elsewhere", "returned", "unschedulable"])
 def test_workload_loses_one_pod_only_until_its_replacement_is_ready(node):
-    site = hot("web")
+    site = saturated_site("web")
     site.place = lambda _: node
     run(site)
     run(site, 60)
@@ -63,7 +63,7 @@ def test_workload_loses_one_pod_only_until_its_replacement_is_ready(node):
 
 
 def test_deleting_the_broken_replacement_lifts_nothing():
-    site = hot("web")
+    site = saturated_site("web")
     run(site)
     run(site, 600)
 
@@ -73,7 +73,7 @@ def test_deleting_the_broken_replacement_lifts_nothing():
 
 
 def test_scaling_the_broken_replacement_away_lifts_nothing():
-    site = hot("web")
+    site = saturated_site("web")
     run(site)
     run(site, 600)
 
@@ -85,7 +85,7 @@ def test_scaling_the_broken_replacement_away_lifts_nothing():
 
 
 def test_replacement_that_is_ready_only_at_the_timeout_has_not_recovered():
-    site = hot("web")
+    site = saturated_site("web")
     run(site)
     run(site, 595)
     (replacement,) = unready(site, "web")
@@ -99,7 +99,7 @@ def test_replacement_that_is_ready_only_at_the_timeout_has_not_recovered():
 
 
 def test_record_of_a_failed_replacement_goes_with_its_workload():
-    site = hot("web")
+    site = saturated_site("web")
     run(site)
     run(site, 600)
 
@@ -111,7 +111,7 @@ def test_record_of_a_failed_replacement_goes_with_its_workload():
 
 
 def test_failures_in_two_workloads_stop_the_cluster_until_other_pods_start():
-    site = hot("api", "cart", "web")
+    site = saturated_site("api", "cart", "web")
     run(site)
     run(site, 300)
     assert len(site.evictions()) == 2
@@ -135,7 +135,7 @@ def test_plan_takes_no_pod_of_a_workload_whose_replacement_failed():
 
 
 def test_other_namespaces_move_on_until_a_replacement_fails_there_too():
-    site = hot("api", "cart", "web")
+    site = saturated_site("api", "cart", "web")
     for app in ("one", "two"):
         site.add(app, "n1", "rest", "rest", namespace="shop")
         site.demands[app] = 0.0

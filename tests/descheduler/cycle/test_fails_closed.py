@@ -1,4 +1,4 @@
-"""Whatever is not known evicts nobody: signals, lists, the ledger, the state just before the call."""
+"""Whatever is not known evicts nobody: signals, lists, the records, the state just before the call."""
 
 from dataclasses import replace
 
@@ -7,14 +7,14 @@ import pytest
 from descheduler.plans.requests import PlanRequestQueue
 from simulator.kube.faults import Before, Fail, Unconnected
 from simulator.kube.objects import Failure
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.scripted import ScriptedSignals
 from tests.raw import raw_pdb, raw_pod
 
 
 @pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_stale_signals_evict_nobody_and_show_in_metrics() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     site.measured()
     frozen, site.demands = site.signals, {}
@@ -29,7 +29,7 @@ def test_stale_signals_evict_nobody_and_show_in_metrics() -> None:
 
 @pytest.mark.expects_blind("HTTP 503 from prometheus")
 def test_a_failing_query_evicts_nobody_and_is_named() -> None:
-    site = hot()
+    site = saturated_site()
     site.measured()
     site.demands = {}
     site.signals.failed = {"cpu.node": "HTTP 503 from prometheus"}
@@ -44,7 +44,7 @@ def test_a_failing_query_evicts_nobody_and_is_named() -> None:
 
 @pytest.mark.expects_blind("cpu.pod: gave no series")
 def test_pods_that_nothing_tells_of_are_named() -> None:
-    site = hot()
+    site = saturated_site()
     site.signals, site.demands = replace(site.measured(), pods_use={}, failed={"cpu.pod": "gave no series"}), {}
 
     result = site.process().run()
@@ -55,7 +55,7 @@ def test_pods_that_nothing_tells_of_are_named() -> None:
 
 @pytest.mark.expects_blind("recent pod usage could not be read")
 def test_pods_that_cannot_be_traced_evict_nobody_and_it_is_said() -> None:
-    site = hot()
+    site = saturated_site()
     site.signals, site.demands = replace(site.measured(), left=None), {}
 
     result = site.process().run()
@@ -66,7 +66,7 @@ def test_pods_that_cannot_be_traced_evict_nobody_and_it_is_said() -> None:
 
 @pytest.mark.expects_blind("has series with cluster=")
 def test_names_that_several_clusters_share_evict_nobody() -> None:
-    site = hot()
+    site = saturated_site()
     site.signals, site.demands = replace(site.measured(), mixed="pod default/web-0 has series with cluster=..."), {}
 
     (line,) = site.process().run().decisions
@@ -77,7 +77,7 @@ def test_names_that_several_clusters_share_evict_nobody() -> None:
 
 @pytest.mark.expects_blind("returned no data")
 def test_a_source_without_any_evaluation_evicts_nobody() -> None:
-    site = hot()
+    site = saturated_site()
     site.demands = {}
     site.signals = ScriptedSignals(remembers=-15.0)
 
@@ -89,7 +89,7 @@ def test_a_source_without_any_evaluation_evicts_nobody() -> None:
 
 @pytest.mark.expects_blind("not enough history")
 def test_without_history_every_candidate_is_refused() -> None:
-    site = hot()
+    site = saturated_site()
     site.measured()
     site.demands = {}
     site.signals.remembers = 30.0
@@ -102,7 +102,7 @@ def test_without_history_every_candidate_is_refused() -> None:
 
 @pytest.mark.expects_blind("poddisruptionbudgets could not be read")
 def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
-    site = hot()
+    site = saturated_site()
     site.server.put(raw_pdb("web", app="web"))
     process = site.process()
     denied = Fail(Failure(403, "Forbidden", "poddisruptionbudgets is forbidden"))
@@ -125,7 +125,7 @@ def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
 
 @pytest.mark.expects_blind("evictionrecords could not be read")
 def test_an_unreadable_records_refuses_everybody_and_says_so() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     site.server.faults.add(Unconnected(), method="GET", path="*/evictionrecords")
 
@@ -138,7 +138,7 @@ def test_an_unreadable_records_refuses_everybody_and_says_so() -> None:
 
 
 def test_a_cluster_that_cannot_be_read_again_before_acting_stops_the_eviction() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     lost = Unconnected()
     # the record list that every attempt begins with comes right before the second look at the cluster
@@ -160,7 +160,7 @@ def test_a_cluster_that_cannot_be_read_again_before_acting_stops_the_eviction() 
     ],
 )
 def test_a_victim_is_checked_again_on_fresh_state(change: dict[str, object], check: str) -> None:
-    site = hot(fallBack="none")
+    site = saturated_site(fallBack="none")
     process = site.process()
 
     def meanwhile() -> None:
@@ -181,13 +181,13 @@ def test_no_plan_of_relief_is_requested_if_the_query_for_all_pods_fails(fails, m
     asked, read = [], ScriptedSignals.pods
 
     def pods(signals, resource, at):
-        if fails and f"pods {resource}" in signals.asked:  # the first query is for the hot node's pods
+        if fails and f"pods {resource}" in signals.asked:  # the first query is for the saturated node's pods
             signals.pods_use, signals.failed = {}, {"cpu.pod": "timed out"}
         return read(signals, resource, at)
 
     monkeypatch.setattr(ScriptedSignals, "pods", pods)
     monkeypatch.setattr(PlanRequestQueue, "ask", lambda _queue, request: asked.append(request))
-    site = hot()
+    site = saturated_site()
     site.signals, site.demands = site.measured(), {}
     site.policy = site.policy.model_copy(update={"plan": site.policy.plan.model_copy(update={"relief": True})})
     for node in ("n2", "n3"):

@@ -1,11 +1,11 @@
 """One process acts at a time, and what a dead or unlucky one left open is settled by the next."""
 
 from simulator.kube.faults import LostAnswer
-from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.cycles import refusals, saturated_site
 
 
 def test_two_processes_never_evict_more_than_one_would() -> None:
-    site = hot(limits=[{"scope": "cluster", "max": 1, "window": "10m"}])
+    site = saturated_site(limits=[{"scope": "cluster", "max": 1, "window": "10m"}])
     first, second = site.process("a"), site.process("b")
 
     for _ in range(3):
@@ -16,7 +16,7 @@ def test_two_processes_never_evict_more_than_one_would() -> None:
 
 
 def test_an_answer_that_got_lost_is_settled_by_the_next_cycle() -> None:
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(LostAnswer(), path="*/eviction")
     process = site.process()
 
@@ -29,7 +29,7 @@ def test_an_answer_that_got_lost_is_settled_by_the_next_cycle() -> None:
 
 
 def test_a_lost_answer_of_a_dead_process_counts_on_and_its_landing_is_found() -> None:
-    site = hot(limits=[{"scope": "cluster", "max": 1, "window": "10m"}])
+    site = saturated_site(limits=[{"scope": "cluster", "max": 1, "window": "10m"}])
     site.server.faults.add(LostAnswer(), path="*/eviction")
     site.process("dead").run()
 

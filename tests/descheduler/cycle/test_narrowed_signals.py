@@ -161,20 +161,20 @@ def test_the_loop_decides_as_a_single_run_with_late_and_corrected_samples(seed):
 
         with mock.patch.object(choosing, "choose", wraps=choosing.choose) as choose:
             assert loop.run(after=pause).decisions == single.run(after=pause).decisions
-        (*_, standings, recovering), (*_, all_standings, all_troubled) = (call.args for call in choose.call_args_list)
-        assert (dict(standings), recovering) == (dict(all_standings), all_troubled)
+        (*_, standings, recovering), (*_, all_standings, all_recovering) = (call.args for call in choose.call_args_list)
+        assert (dict(standings), recovering) == (dict(all_standings), all_recovering)
         assert loop.site.records() == single.site.records()
 
 
-def hot(**changes):
+def saturated_site(**changes):
     store = Store()
     loop = start(store, **changes)
     store.write("node_cpu", "n1", 1.1)
     return store, loop
 
 
-def test_only_the_hot_node_and_its_pods_are_read_beyond_the_newest_evaluations():
-    store, loop = hot()
+def test_only_the_saturated_node_and_its_pods_are_read_beyond_the_newest_evaluations():
+    store, loop = saturated_site()
 
     loop.run()
 
@@ -202,7 +202,7 @@ def test_a_correction_of_a_sample_that_was_read_before_counts(correction, evicte
 @pytest.mark.parametrize(("newest", "recovering"), [(0.97, {"n1"}), (None, {"n1"}), (0.9, set())])
 @pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_trouble_lasts_until_a_value_ends_it(newest, recovering):
-    store, loop = hot()
+    store, loop = saturated_site()
     store.write("node_cpu", "n1", newest, loop.site.clock.now() - 20 * STEP)
 
     with mock.patch.object(choosing, "choose", wraps=choosing.choose) as choose:
@@ -228,7 +228,7 @@ def test_a_breach_is_judged_with_its_whole_history_and_the_departures_from_its_n
 
 
 def test_a_sample_that_arrives_between_the_two_reads_has_everything_read_again():
-    store, loop = hot()
+    store, loop = saturated_site()
     store.on_narrowed = partial(store.write, "node_cpu", "n1", 0.5)
 
     assert not loop.run().decisions
@@ -254,7 +254,7 @@ def test_a_refused_narrowed_query_is_asked_whole_and_a_lost_one_evicts_nothing(e
     def fail():
         raise error
 
-    store, loop = hot()
+    store, loop = saturated_site()
     store.on_narrowed = fail
 
     result = loop.run()
@@ -265,7 +265,7 @@ def test_a_refused_narrowed_query_is_asked_whole_and_a_lost_one_evicts_nothing(e
 
 @pytest.mark.parametrize("how", ["deleted", "ended, and its series name no node"])
 def test_the_load_of_a_departed_pod_is_taken_off(how):
-    store, loop = hot()
+    store, loop = saturated_site()
     if how == "deleted":
         store.places["job"] = "n1"
         store.write("pod_cpu", "job", 0.8)
@@ -292,7 +292,7 @@ def test_many_undecided_nodes_are_read_in_batches_or_with_all_others(count, seri
 
 
 def test_a_rule_that_is_not_shipped_gets_the_whole_history():
-    store, loop = hot(rules=(*RULES, Rule(name="own", propose=lambda _: ())))
+    store, loop = saturated_site(rules=(*RULES, Rule(name="own", propose=lambda _: ())))
 
     loop.run()
 

@@ -6,12 +6,12 @@ from descheduler.plans.requests import PlanRequestQueue
 from descheduler.reporting.decisions import DecisionKind
 from policies.model.scope import Scope
 from policies.scope import steered_nodes
-from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.cycles import refusals, saturated_site
 from tests.descheduler.site import policy
 
 
 def test_observing_decides_the_same_records_it_and_evicts_nobody() -> None:
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     process = site.process()
 
     (line,) = process.run().decisions
@@ -23,7 +23,7 @@ def test_observing_decides_the_same_records_it_and_evicts_nobody() -> None:
 
 
 def test_observing_without_the_lease_writes_nothing_but_events() -> None:
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     site.process("leader")
     dry = site.process("dry")
 
@@ -35,7 +35,7 @@ def test_observing_without_the_lease_writes_nothing_but_events() -> None:
 
 
 def test_observed_evictions_use_up_the_budgets_of_observing_runs_only() -> None:
-    site = hot(enforce=[], limits=[{"scope": "cluster", "max": 1, "window": "10m"}])
+    site = saturated_site(enforce=[], limits=[{"scope": "cluster", "max": 1, "window": "10m"}])
     process = site.process()
     process.run()
 
@@ -58,7 +58,7 @@ def placed_by(site, scheduler, *pods):
 
 
 def newly_installed(**eviction):
-    return placed_by(hot(enforce=[], **eviction), "default-scheduler", "web-0", "api-0")
+    return placed_by(saturated_site(enforce=[], **eviction), "default-scheduler", "web-0", "api-0")
 
 
 def test_pods_of_another_scheduler_are_judged_and_marked():
@@ -99,7 +99,7 @@ def test_observations_of_another_scheduler_cost_pods_in_scope_nothing(enforce, s
 
 
 def test_a_pod_of_another_scheduler_does_not_hide_the_real_victim():
-    site = placed_by(hot(enforce=[]), "default-scheduler", "web-0")
+    site = placed_by(saturated_site(enforce=[]), "default-scheduler", "web-0")
 
     assert refusals(site.process()) == {"web-0": "scope"}
     assert list(site.records()) == ["api-0"]
@@ -118,7 +118,7 @@ def test_observing_keeps_to_the_rest_of_the_scope():
 def test_only_pods_in_scope_ask_for_a_plan_of_relief(scheduler, plans, monkeypatch):
     asked = []
     monkeypatch.setattr(PlanRequestQueue, "ask", lambda _queue, request: asked.append(request))
-    site = placed_by(hot(enforce=[]), scheduler, "web-0", "api-0")
+    site = placed_by(saturated_site(enforce=[]), scheduler, "web-0", "api-0")
     site.policy = site.policy.model_copy(update={"plan": site.policy.plan.model_copy(update={"relief": True})})
     for node in ("n2", "n3"):
         site.edit("nodes", node, {"spec": {"taints": [{"key": "reserved", "effect": "NoSchedule"}]}})

@@ -13,10 +13,12 @@ from tests.descheduler.site import Site
 
 EVALUATIONS = 13  # of `descheduleAfter` 3m at a step of 15 s
 ODD = st.sampled_from((None, math.nan, math.inf, -math.inf, -1.0, 0.0, 0.5, 1.0, 1e308))
-HOT = st.sampled_from((1.1, 1.15, 1.3))
-# mostly hot, so that evictions do happen: the first is the newest
+SATURATED = st.sampled_from((1.1, 1.15, 1.3))
+# mostly saturated, so that evictions do happen: the first is the newest
 SERIES = st.lists(
-    st.one_of(HOT, HOT, HOT, HOT, HOT, HOT, HOT, HOT, HOT, ODD), min_size=EVALUATIONS, max_size=EVALUATIONS
+    st.one_of(SATURATED, SATURATED, SATURATED, SATURATED, SATURATED, SATURATED, SATURATED, SATURATED, SATURATED, ODD),
+    min_size=EVALUATIONS,
+    max_size=EVALUATIONS,
 )
 USE = st.one_of(st.floats(0.5, 1.6), ODD)
 

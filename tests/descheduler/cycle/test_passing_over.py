@@ -7,7 +7,7 @@ import pytest
 from descheduler.moves.rereading import ListedClusters
 from policies.model.policy import enforcing_in
 from policies.rules.registry import RULES
-from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.cycles import refusals, saturated_site
 from tests.descheduler.site import Site, policy
 
 NODE_LIMIT = [{"scope": "node", "max": 1, "window": "3m"}]
@@ -15,7 +15,7 @@ VETO = {"metadata": {"annotations": {"karpenter.sh/do-not-disrupt": "true"}}}
 
 
 def steady(*, calm_step: float = 0.0, **eviction: object) -> Site:
-    site = hot(**eviction)
+    site = saturated_site(**eviction)
     signals = site.policy.signals.model_copy(update={"calm_step": calm_step})
     site.policy = site.policy.model_copy(update={"signals": signals})
     site.measured()

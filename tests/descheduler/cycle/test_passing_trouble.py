@@ -60,7 +60,7 @@ class Flapping:
         self.switch(trouble=trouble)
         return {one.check for one in [self.process.run(after=pause) for pause in pauses][-1].decisions}
 
-    def hand_over(self, process):
+    def pass_lease_to(self, process):
         """Let another process lead, once the Lease has run out."""
         self.process = process
 
@@ -86,7 +86,7 @@ def test_runs_of_a_cron_job_share_the_wait(seen, moves):
     world = Flapping()
 
     for number, sign in enumerate(seen):
-        world.hand_over(world.site.process(f"run-{number}"))
+        world.pass_lease_to(world.site.process(f"run-{number}"))
         world.run(120, trouble=sign == "+")
 
     assert len(world.site.records()) == moves
@@ -97,9 +97,9 @@ def test_former_leader_does_not_go_by_its_own_memory(readable):
     world = Flapping()
     first = world.process
     world.run(0, trouble=True)
-    world.hand_over(world.site.process("b"))
+    world.pass_lease_to(world.site.process("b"))
     world.run(100, trouble=False)
-    world.hand_over(first)
+    world.pass_lease_to(first)
     if not readable:
         world.site.server.faults.add(Unconnected(), method="GET", path="*/deschedulerreports/*")
 

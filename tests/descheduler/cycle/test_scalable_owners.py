@@ -48,7 +48,7 @@ def clone_set(site, name, *nodes, **fields):
         clone(site, name, number, node, **fields)
 
 
-def hot(owners=(CLONE_SET,), nodes=("n1", "rest", "rest")):
+def saturated_site(owners=(CLONE_SET,), nodes=("n1", "rest", "rest")):
     chosen = policy(scalableOwners=list(owners), minReadyReplicas=0)
     site = Site(policy=chosen, demands={"web": 1.5}, others={"n1": 3.1}, rights=with_component())
     clone_set(site, "web", *nodes)
@@ -60,7 +60,7 @@ def reads(site):
 
 
 def test_a_kind_is_read_and_evicted_only_once_the_policy_names_it():
-    site = hot(owners=())
+    site = saturated_site(owners=())
     process = site.process()
     (line,) = process.run().decisions
     assert (line.check, reads(site)) == ("rollout", 0)
@@ -73,7 +73,7 @@ def test_a_kind_is_read_and_evicted_only_once_the_policy_names_it():
 
 
 def test_an_owner_with_more_pods_than_its_scale_counts_keeps_them():
-    site = hot()
+    site = saturated_site()
     scale(site, "web", 1, 1)
 
     (line,) = site.process().run().decisions
@@ -106,7 +106,7 @@ def other_owner(site):
 )
 @pytest.mark.expects_blind("CloneSet/scale could not be read")
 def test_an_owner_that_is_not_known_to_be_at_rest_protects(prepare, words):
-    site = hot()
+    site = saturated_site()
     prepare(site)
 
     (line,) = site.process().run().decisions
@@ -116,7 +116,7 @@ def test_an_owner_that_is_not_known_to_be_at_rest_protects(prepare, words):
 
 
 def test_the_scale_is_read_again_before_the_eviction():
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(After(lambda: scale(site, "web", 2, 3)), path="*/scale")
 
     assert refusals(site.process()) == {"web-0": "rollout"}
@@ -124,7 +124,7 @@ def test_the_scale_is_read_again_before_the_eviction():
 
 
 def test_a_slow_operator_is_not_taken_for_a_scale_down():
-    site = hot(nodes=("n1",))
+    site = saturated_site(nodes=("n1",))
     process = site.process()
     process.run()
 
@@ -133,7 +133,7 @@ def test_a_slow_operator_is_not_taken_for_a_scale_down():
 
 
 def test_a_scale_is_cached_until_its_pods_change_or_a_minute_passes():
-    site = hot()
+    site = saturated_site()
     scales = ScaleReader(site.server, site.clock)
 
     def wanted():
@@ -148,7 +148,7 @@ def test_a_scale_is_cached_until_its_pods_change_or_a_minute_passes():
 
 
 def test_an_outage_costs_one_request_a_kind():
-    site = hot()
+    site = saturated_site()
     clone_set(site, "api", "n2")
     site.server.faults.add(Unconnected(), path="*/scale")
 
@@ -159,7 +159,7 @@ def test_an_outage_costs_one_request_a_kind():
 
 
 def test_a_snapshot_carries_the_owners_and_masks_their_kind():
-    site = hot()
+    site = saturated_site()
     clone(site, "orphan", 0, "n2", labels={"app": "web"})
 
     taken, _ = take_live_snapshot(
@@ -245,7 +245,7 @@ def test_no_pod_gives_way_for_an_owner_that_was_deleted_meanwhile():
 
 
 def test_the_signals_reader_learns_how_long_the_owners_took_to_read(monkeypatch):
-    site, ages = hot(), []
+    site, ages = saturated_site(), []
     site.server.faults.add(Delayed(4.0), path="*/scale", times=2)
 
     def open_reader(inventory):

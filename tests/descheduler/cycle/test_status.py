@@ -13,7 +13,7 @@ from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, timestamp
 from simulator.kube.rbac import Grant, Rights
 from tests.descheduler.builders import make_policy
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.process.parts import runner
 from tests.descheduler.site import CPU, OWN, Site, policy
 from tests.descheduler.stops import forbid_leases, kill_extender, pause, reject
@@ -51,7 +51,7 @@ def signals(**changes):
     return lambda site: setattr(site, "signals", replace(site.signals, **changes))
 
 
-def hot_for_a_minute(*, before):
+def saturated_for_a_minute(*, before):
     return lambda site: site.signals.nodes.update(n1=lambda at: 1.4 if at > site.clock.now() - 60 else before)
 
 
@@ -72,8 +72,8 @@ def settings(**eviction):
         (signals(failed={"cpu.node": "connection refused"}), "blind", "connection refused"),
         (signals(nodes={"n1": 0.2}), "blind", "coverage: only 25%"),
         (signals(remembers=15), "blind", "no-history"),
-        (hot_for_a_minute(before=None), "blind", "no-history: n1 is overloaded, but was not measured"),
-        (hot_for_a_minute(before=0.2), "acting", "enforce has every namespace in scope"),
+        (saturated_for_a_minute(before=None), "blind", "no-history: n1 is overloaded, but was not measured"),
+        (saturated_for_a_minute(before=0.2), "acting", "enforce has every namespace in scope"),
         (forbid("*/replicasets"), "blind", "replicasets could not be read"),
         (forbid("*/evictionrecords"), "blind", "evictionrecords could not be read"),
         (forbid_leases, "blind", "evictions count as paused"),
@@ -105,7 +105,7 @@ def test_a_cycle_without_candidates_reports_its_state(change, state, cause):
 
 def test_an_overloaded_node_that_has_just_joined_is_no_sign_of_lost_history():
     site = quiet()
-    hot_for_a_minute(before=None)(site)
+    saturated_for_a_minute(before=None)(site)
     ready = {"type": "Ready", "status": "True", "lastTransitionTime": timestamp(site.clock.now() - 90)}
     site.server.put(site.server.find("nodes", "n1") | {"status": raw_node("n1")["status"] | {"conditions": [ready]}})
 
@@ -138,7 +138,7 @@ def test_an_observing_policy_needs_no_right_to_evict():
 
 
 def test_a_limit_that_is_used_up_is_acting_and_named():
-    site = hot(limits=[{"scope": "cluster", "max": 0, "window": "1h"}])
+    site = saturated_site(limits=[{"scope": "cluster", "max": 0, "window": "1h"}])
 
     status = site.process().run().status
 
@@ -187,7 +187,7 @@ def test_a_report_is_stale_after_three_missed_runs_and_ten_minutes(period, lasts
 
 @pytest.mark.parametrize(("disturb", "kind"), [(pause, "pause-command"), (kill_extender, "no-extender"), (id, "other")])
 def test_the_report_gives_the_kind_of_its_cause(disturb, kind):
-    site = hot()
+    site = saturated_site()
     disturb(site)
 
     site.process().run()

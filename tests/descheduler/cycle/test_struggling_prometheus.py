@@ -28,17 +28,17 @@ from tests.latency_objectives import policy_with
 from tests.raw import raw_node
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]
-HOT = [f"hot-{number}" for number in range(10)]
+SATURATED = [f"hot-{number}" for number in range(10)]
 CALM = ["n1", "n2", "n3", "rest", *(f"calm-{number:02}" for number in range(46))]
 BUSY = QueryRefused(503, "busy")
 # Each story is a cluster of its own in the same Prometheus. It changes just after the cycle has begun.
 STORIES = {
-    "steady": lambda node, _at: 0.99 if node in HOT else 0.2,
-    "sources-cool": lambda node, at: 0.99 if node in HOT and (at < 10 or node >= "hot-5") else 0.2,
-    "destinations-fill": lambda node, at: 0.99 if node in HOT else 0.2 if at < 10 else 0.89,
-    "disks-busy": lambda node, _at: 0.99 if node in HOT else 0.2,
-    "memory-short": lambda node, _at: 0.99 if node in HOT else 0.2,
-    "heating": lambda node, at: 0.99 if node in HOT and at > 0 else 0.2,
+    "steady": lambda node, _at: 0.99 if node in SATURATED else 0.2,
+    "sources-cool": lambda node, at: 0.99 if node in SATURATED and (at < 10 or node >= "hot-5") else 0.2,
+    "destinations-fill": lambda node, at: 0.99 if node in SATURATED else 0.2 if at < 10 else 0.89,
+    "disks-busy": lambda node, _at: 0.99 if node in SATURATED else 0.2,
+    "memory-short": lambda node, _at: 0.99 if node in SATURATED else 0.2,
+    "heating": lambda node, at: 0.99 if node in SATURATED and at > 0 else 0.2,
 }
 STALLED = CALM[:10]  # in the story "disks-busy"; they come first among equally good destinations
 
@@ -66,7 +66,7 @@ def samples_of(story, node):
         yield from gauge(f"node_memory_{name}_bytes", exporter, size * GIB)
     kubelet = f'node="{node}",instance="{node}:10250"'
     yield from gauge("machine_memory_bytes", kubelet, 9 * GIB)
-    name, cores = (f"app-{node}-0", 1.3) if node in HOT else (f"agent-{node}", 0.1)
+    name, cores = (f"app-{node}-0", 1.3) if node in SATURATED else (f"agent-{node}", 0.1)
     pod = f'{kubelet},namespace="default",pod="{name}"'
     yield from counter("container_cpu_usage_seconds_total", pod, lambda _: cores)
     is_full = (story, node) == ("memory-short", "n1")
@@ -75,7 +75,7 @@ def samples_of(story, node):
 
 @pytest.fixture(scope="module")
 def address(tmp_path_factory):
-    lines = (line for story in STORIES for node in (*HOT, *CALM) for line in samples_of(story, node))
+    lines = (line for story in STORIES for node in (*SATURATED, *CALM) for line in samples_of(story, node))
     with prometheus_with(lines, tmp_path_factory.mktemp("prometheus")) as found:
         yield found
 
@@ -104,8 +104,8 @@ class Trial:
         eviction = {"limits": WIDE, "onlySafeMoves": False}
         policy = policy_with(signals={"prometheus": prometheus}, enforce=["*"], eviction=eviction)
         self.site = Site(policy=policy, place=lambda _: "rest")
-        self.site.server.put(*map(raw_node, (*HOT, *CALM[4:])))
-        for node in HOT:
+        self.site.server.put(*map(raw_node, (*SATURATED, *CALM[4:])))
+        for node in SATURATED:
             self.site.add(f"app-{node}", node, "rest", "rest")
         self.error_for = lambda _query: None
         self.seconds_per_round, self.clock_ahead = 0.0, 0.0
@@ -146,12 +146,12 @@ class Trial:
         """Run a cycle, and return the destination of the move from each overloaded node."""
         self.result = self.process.run(after=after)
         moves = (line for line in self.result.decisions if line.kind is DecisionKind.EVICTED)
-        return {line.node: line.destination for line in moves if line.node in HOT}
+        return {line.node: line.destination for line in moves if line.node in SATURATED}
 
     def refusals(self):
         """Count the last cycle's refusals of overloaded nodes by safety check."""
         refused = (line for line in self.result.decisions if line.kind is DecisionKind.REFUSED)
-        return Counter(line.check for line in refused if line.node in HOT)
+        return Counter(line.check for line in refused if line.node in SATURATED)
 
 
 @pytest.fixture
@@ -191,7 +191,7 @@ def test_slow_answers_cost_no_move_and_no_second_reading(start, seconds):
 
     slow_moves = slow.run()
 
-    assert sorted(quick_moves) == HOT
+    assert sorted(quick_moves) == SATURATED
     assert slow_moves == quick_moves
     assert slow.rounds <= quick.rounds + 2  # the newest samples, and the present load
     assert slow.result.status.state == "acting"
@@ -205,7 +205,7 @@ def test_moves_that_two_nodes_cannot_confirm_share_one_second_reading(start, mon
     trial.seconds_per_round = 6.0
     monkeypatch.setattr(rechecking, "can_confirm", lambda _: False)  # as for missed objectives
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
     assert trial.rounds <= 2 * quick.rounds + 2
 
 
@@ -213,7 +213,7 @@ def test_an_old_decision_moves_no_pod_off_a_node_that_has_cooled(start):
     trial = start("sources-cool")
     trial.seconds_per_round = 8.0
 
-    assert sorted(trial.run()) == HOT[5:]
+    assert sorted(trial.run()) == SATURATED[5:]
     assert trial.refusals().keys() <= {"load-ended", "no-longer-proposed"}
 
 
@@ -250,7 +250,7 @@ def test_one_failure_of_any_query_costs_no_move(start, group, error):
 
     trial.error_for = fail_first_attempt
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
     assert (trial.result.status.state, trial.result.troubles) == ("acting", {})
 
 
@@ -266,7 +266,7 @@ def test_a_slow_prometheus_that_loses_one_answer_in_twenty_costs_no_move(start, 
 
     trial.error_for = fail_by_chance
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
 
 
 def failing_for(metric):
@@ -277,7 +277,7 @@ def test_pods_move_for_cpu_while_io_cannot_be_read(start):
     trial = start()
     trial.error_for = failing_for("node_pressure_io")
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
     assert trial.result.status.state == "acting"
     assert "io.age and 1 more" in trial.result.status.cause
     assert "HTTP 503" in trial.result.status.cause
@@ -286,7 +286,7 @@ def test_pods_move_for_cpu_while_io_cannot_be_read(start):
 def test_a_node_whose_disks_are_busy_gets_no_pod(start):
     moves = start("disks-busy").run()
 
-    assert sorted(moves) == HOT
+    assert sorted(moves) == SATURATED
     assert set(moves.values()).isdisjoint(STALLED)
 
 
@@ -318,7 +318,7 @@ def test_a_failure_for_a_node_that_is_short_of_memory_stops_no_move_elsewhere(st
     trial = start("memory-short")
     trial.error_for = lambda query: BUSY if metric in query and re.search(r'=~"[^"]*\bn1\b', query) else None
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
     assert any("memory" in step for step in trial.result.troubles)
 
 
@@ -336,7 +336,7 @@ def test_a_part_that_keeps_failing_costs_only_its_own_nodes(start, monkeypatch):
 
     trial.error_for = fail_one_part
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
     assert trial.queries.count(failing[0]) == 3
     assert trial.result.status.state == "acting"
     assert "cpu.node" in trial.result.status.cause
@@ -354,7 +354,7 @@ def test_an_outage_of_two_seconds_costs_no_move(start):
 
     trial.error_for = fail_for_two_seconds
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
     assert first_failure
 
 
@@ -377,7 +377,7 @@ def test_a_pause_of_the_descheduler_is_not_blamed_on_the_clock_of_prometheus(sta
     trial = start()
     delay(trial, monkeypatch, owner, name)
 
-    assert sorted(trial.run()) == HOT
+    assert sorted(trial.run()) == SATURATED
     assert trial.result.status.state == "acting"
 
 

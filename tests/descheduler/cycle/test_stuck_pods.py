@@ -40,7 +40,7 @@ def test_restarts_that_do_not_help_back_off_and_stop_nothing_else():
     for _ in range(16):
         crash(site, *pods_of(site, "web"))
         site.clock.advance(600)
-        result = site.process().run()  # a new process each time: the ledger is the only memory
+        result = site.process().run()  # a new process each time: the records are the only memory
         site.server.remove("leases", "bayplan-descheduler", OWN)
         site.clock.advance(5)
 

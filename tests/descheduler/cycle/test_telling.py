@@ -3,14 +3,14 @@
 import pytest
 
 from policies.values.evictions import Landing
-from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.cycles import refusals, saturated_site
 from tests.descheduler.scripted import ScriptedSignals
 from tests.descheduler.site import OWN, Site
 from tests.raw import raw_pdb
 
 
 def test_fc_082_events_and_counters_name_policy_reason_source_and_destination() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
 
     process.run()
@@ -24,7 +24,7 @@ def test_fc_082_events_and_counters_name_policy_reason_source_and_destination() 
 
 def test_a_refusal_names_its_check_in_log_event_and_metric(caplog: pytest.LogCaptureFixture) -> None:
     caplog.set_level("INFO")
-    site = hot()
+    site = saturated_site()
     site.server.put(*(raw_pdb(app, app=app, spec={"minAvailable": 3}) for app in ("web", "api")))
     process = site.process()
 
@@ -59,7 +59,7 @@ def test_a_refusal_of_the_rule_itself_is_told_on_the_workload(caplog: pytest.Log
 
 def test_a_refusal_about_a_node_is_told_on_it_and_logged_once(caplog: pytest.LogCaptureFixture) -> None:
     caplog.set_level("INFO")
-    site = hot()
+    site = saturated_site()
     site.measured()
     site.demands = {}
     site.signals.pods_use = {}
@@ -81,7 +81,7 @@ def test_a_refusal_about_a_node_is_told_on_it_and_logged_once(caplog: pytest.Log
 
 def test_the_same_refusal_is_logged_once(caplog: pytest.LogCaptureFixture) -> None:
     caplog.set_level("INFO")
-    site = hot(paused=True)
+    site = saturated_site(paused=True)
     process = site.process()
 
     process.run()
@@ -92,7 +92,7 @@ def test_the_same_refusal_is_logged_once(caplog: pytest.LogCaptureFixture) -> No
 
 
 def test_the_report_keeps_the_last_run_and_running_totals_over_processes() -> None:
-    site = hot()
+    site = saturated_site()
     first = site.process("a")
     first.run()
     first.elector.release()
@@ -109,7 +109,7 @@ def test_the_report_keeps_the_last_run_and_running_totals_over_processes() -> No
 
 
 def test_fc_085_nothing_is_written_but_what_the_design_allows() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
 
     for pause in (0, 60, 60):
@@ -137,7 +137,7 @@ def test_fc_085_nothing_is_written_but_what_the_design_allows() -> None:
 
 
 def test_budget_use_is_shown_by_limit() -> None:
-    site = hot(
+    site = saturated_site(
         limits=[{"scope": "workload", "max": 1, "window": "10m"}, {"scope": "cluster", "max": 5, "window": "1h"}]
     )
     process = site.process()
@@ -150,7 +150,7 @@ def test_budget_use_is_shown_by_limit() -> None:
 
 
 def test_fc_083_request_and_result_are_counted_once_each() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
 
     for pause in (0, 60, 60, 60):

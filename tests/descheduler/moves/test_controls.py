@@ -7,7 +7,7 @@ from policies.values.plans import PlanPhase
 from simulator.kube.faults import After
 from sources.kube import leases
 from tests.descheduler.calls import at_call, calls_of_a_cycle, scene
-from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.cycles import refusals, saturated_site
 from tests.descheduler.plans.site import paper
 from tests.descheduler.plans.under_way import attempts, released, started, two_victims
 from tests.descheduler.site import OWN
@@ -19,7 +19,7 @@ HALTS = {"paused": pause, "policy-rejected": reject, "no-extender": kill_extende
 @pytest.mark.parametrize("check", HALTS)
 @pytest.mark.expects_blind("leases could not be read")
 def test_a_halt_refuses_every_candidate_and_writes_no_record(check):
-    site = hot()
+    site = saturated_site()
     HALTS[check](site)
 
     assert refusals(site.process()) == {"web-0": check, "api-0": check}
@@ -45,7 +45,7 @@ def test_a_halt_holds_up_to_the_last_read_before_the_call(halt):
 @pytest.mark.parametrize("check", HALTS)
 @pytest.mark.expects_blind("leases could not be read")
 def test_a_halt_ends_the_retries_after_a_429(check):
-    site = hot(retryFor="10m")
+    site = saturated_site(retryFor="10m")
     site.server.faults.add(BUSY, path="*/eviction")
     site.clock.call_after(0.5, lambda: HALTS[check](site))
 
@@ -55,7 +55,7 @@ def test_a_halt_ends_the_retries_after_a_429(check):
 
 
 def test_evictions_go_on_after_the_pause_is_deleted():
-    site = hot()
+    site = saturated_site()
     process = site.process()
     pause(site)
     process.run()
@@ -78,7 +78,7 @@ def test_evictions_go_on_after_the_pause_is_deleted():
     ids=["live", "of an older release", "of another scheduler", "not synced", "renewed in the future"],
 )
 def test_one_read_of_a_lease_tells_whether_a_replica_would_steer(lease, evicted):
-    site = hot()
+    site = saturated_site()
     site.server.skew = 300
     heartbeat(site, **lease)
 
@@ -89,7 +89,7 @@ def test_one_read_of_a_lease_tells_whether_a_replica_would_steer(lease, evicted)
 
 @pytest.mark.parametrize("check", ["no-extender", "unreadable"])
 def test_an_observing_run_decides_without_an_extender_and_remarks_on_it(check):
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     HALTS[check](site)
 
     result = site.process().run()

@@ -11,7 +11,7 @@ from policies.values.evictions import Candidate, Victim
 from sources.kube import listing
 from sources.kube.refreshing import with_changes
 from tests.builders import make_pod
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import Site
 
 LABELLED = {"metadata": {"labels": {"new": "label"}}}
@@ -20,7 +20,7 @@ LABELLED = {"metadata": {"labels": {"new": "label"}}}
 @pytest.fixture
 def large(monkeypatch) -> Site:
     """Return a cluster that counts as large, and takes 10 s to list."""
-    site, list_kinds = hot(), listing.list_kinds
+    site, list_kinds = saturated_site(), listing.list_kinds
 
     def slowly(*arguments):
         site.clock.advance(10)
@@ -81,7 +81,7 @@ def test_a_kind_that_a_later_snapshot_could_not_list_is_not_taken_for_empty(larg
 
 
 def test_signals_that_were_read_again_serve_the_next_victim():
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     site.add("shop", "n2", "rest", "rest")
     site.demands["shop"], site.others["n2"] = 1.0, 3.5
     site.settle("n3")

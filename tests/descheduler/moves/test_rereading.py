@@ -1,4 +1,4 @@
-"""Reading a live cluster, for a snapshot or a last check: the ledger, what is measured, and what is not known."""
+"""Reading a live cluster, for a snapshot or a last check: the records, what is measured, and what is not known."""
 
 from collections.abc import Mapping
 from dataclasses import fields

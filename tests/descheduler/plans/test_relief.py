@@ -10,7 +10,7 @@ from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.solve.request_solver import PlanningResult
 from policies.model.plan import Plan
 from tests.descheduler.builders import make_policy
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.plans.site import Site as PlanSite
 from tests.descheduler.plans.site import plan_policy
 from tests.descheduler.plans.under_way import started
@@ -20,7 +20,7 @@ from tests.raw import raw_node
 
 def stuck(**plan: Any) -> Site:
     """Return a cluster with an overloaded node, none of whose other nodes takes anybody."""
-    site = hot()
+    site = saturated_site()
     taints = {"spec": {"taints": [{"key": "case/full", "effect": "NoSchedule"}]}}
     site.server.put(*(raw_node(name, patch=taints) for name in ("n2", "n3")))
     site.policy = site.policy.model_copy(update={"plan": Plan(**plan)})
@@ -45,7 +45,7 @@ def test_cycle_without_a_destination_asks_for_relief_with_what_is_measured() -> 
 
 
 def test_cycle_asks_for_nothing_where_relief_is_off_or_somebody_goes() -> None:
-    without, with_destination = stuck().process(), hot().process()
+    without, with_destination = stuck().process(), saturated_site().process()
 
     without.run()
     with_destination.run()
@@ -68,7 +68,7 @@ def test_other_triggers_get_what_the_last_cycle_measured() -> None:
 
 
 def test_cycle_evicts_no_pod_while_a_plan_is_installed() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     assert process.gate.enter("plan-1")
 

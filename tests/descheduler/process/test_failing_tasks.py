@@ -19,14 +19,14 @@ from sources.liveness import Liveness
 from sources.runtime import supervise
 from tests.admin_servers import running
 from tests.crashing import PRIVATE_POD, probe
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import OWN
 from tests.manifests import rights
 
 
 @pytest.fixture
 def site():
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     with closing(site.server):
         yield site
 

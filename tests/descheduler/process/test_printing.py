@@ -10,7 +10,7 @@ from descheduler.plans.solve.request_solver import PlanningResult
 from descheduler.process import printing
 from descheduler.reporting.decisions import CycleResult
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import Site
 from tests.raw import raw_pdb
 
@@ -25,7 +25,7 @@ def printed(result: CycleResult) -> str:
 
 def refusing() -> Site:
     """Return a cluster in which `web` is protected and `api` goes."""
-    site = hot()
+    site = saturated_site()
     site.server.put(raw_pdb("web", app="web", spec={"minAvailable": 3}))
     return site
 
@@ -51,7 +51,7 @@ def test_a_person_sees_victims_refusals_and_the_sum() -> None:
 
 @pytest.mark.expects_blind("[timeout] of 5 s")
 def test_landings_and_troubles_have_lines_of_their_own() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     process.run()
     site.measured()
@@ -67,7 +67,7 @@ def test_landings_and_troubles_have_lines_of_their_own() -> None:
 
 
 def test_a_workload_that_was_scaled_down_needs_no_replacement() -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     process.run()
     site.server.request(
@@ -98,7 +98,7 @@ def test_a_plan_after_the_run_is_printed_with_its_steps() -> None:
 
 
 def test_a_program_gets_the_plan_beside_the_run() -> None:
-    result = hot().process().run()
+    result = saturated_site().process().run()
 
     plan = json.loads(printing.as_json(result, PlanningResult(outcome="observed", plan=Plan(name="plan-1"))))["plan"]
 

@@ -24,7 +24,7 @@ from simulator.kube.objects import Failure
 from sources.kube import api
 from sources.policy_file import PolicyFile
 from sources.signals.probing import Report
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.process.parts import PolicyInMemory, Signals, setting
 from tests.descheduler.removed_settings import HARMLESS, with_harmful_settings, write_policy
 from tests.descheduler.site import OWN, Site, policy
@@ -103,14 +103,14 @@ def test_findings_about_queries_are_remarks_of_a_ready_loop(start: Callable[...,
     def run_probes(policy, targets, _stop):
         return Report(policy=policy, lost=f"nothing of {min(targets.expected['node'])}")
 
-    run = start(hot(), run_probes=run_probes)
+    run = start(saturated_site(), run_probes=run_probes)
 
     eventually(lambda: run.readiness().get("remarks") == ["nothing of n1"])
     assert run.process.readiness()[0]
 
 
 def test_a_loop_evicts_from_its_watches_and_frees_the_lease_when_it_is_stopped(start: Callable[[Site], Run]) -> None:
-    site = hot()
+    site = saturated_site()
     run = start(site)
 
     eventually(lambda: site.evictions() == ["web-0"])
@@ -128,7 +128,7 @@ def test_a_loop_evicts_from_its_watches_and_frees_the_lease_when_it_is_stopped(s
 
 
 def test_readiness_tells_what_is_in_force_and_what_is_wrong(start: Callable[[Site], Run]) -> None:
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     run = start(site)
     run.policy.trouble = "policy.yaml:3: seen 7"
     run.policy.rejected = 1
@@ -144,7 +144,7 @@ def test_readiness_tells_what_is_in_force_and_what_is_wrong(start: Callable[[Sit
 
 @pytest.mark.slow
 def test_another_policy_takes_effect_without_a_restart(start: Callable[[Site], Run]) -> None:
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     run = start(site)
     eventually(lambda: "web-0" in site.records())
 
@@ -174,7 +174,7 @@ def test_a_process_stopped_while_it_evicts_finishes_the_write_and_starts_no_othe
 
 
 def test_a_single_run_that_cannot_lead_frees_nothing() -> None:
-    site = hot()
+    site = saturated_site()
     leader = site.process("leader")
 
     class Renewing(threading.Event):
@@ -194,7 +194,7 @@ def test_a_single_run_that_cannot_lead_frees_nothing() -> None:
 
 @pytest.mark.expects_traceback("Unreachable: GET /api/v1/nodes")
 def test_an_api_that_cannot_be_reached_ends_a_single_run() -> None:
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     made, _, _ = setting(site)
     site.server.close()
     made.stop.set()
@@ -204,7 +204,7 @@ def test_an_api_that_cannot_be_reached_ends_a_single_run() -> None:
 
 
 def test_events_that_cannot_be_written_are_counted() -> None:
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="*/events")
     process = Process(setting(site)[0])
 
@@ -215,7 +215,7 @@ def test_events_that_cannot_be_written_are_counted() -> None:
 
 @pytest.mark.expects_blind("pods could not be read: 403")
 def test_a_loop_that_cannot_list_pods_reports_blind_before_its_first_cycle(start: Callable[[Site], Run]) -> None:
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="/api/v1/pods", times=float("inf"))
 
     start(site)
@@ -235,7 +235,7 @@ def reported_state(site: Site) -> tuple[str, str]:
 
 @with_harmful_settings
 def test_a_removed_setting_at_start_up_ends_the_process_with_the_remedy(settings, remedy, tmp_path, monkeypatch):
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     predecessor = site.process()
     predecessor.run()
     predecessor.elector.release()
@@ -252,7 +252,7 @@ def test_a_removed_setting_at_start_up_ends_the_process_with_the_remedy(settings
 
 @with_harmful_settings
 def test_a_removed_setting_in_a_reload_stops_evictions_until_it_is_deleted(settings, remedy, start, tmp_path):
-    site, document = hot(), policy_to_dict(policy())
+    site, document = saturated_site(), policy_to_dict(policy())
     path = write_policy(tmp_path / "policy.yaml", document)
     file = PolicyFile(path)
     write_policy(path, document, settings)
@@ -272,7 +272,7 @@ def test_a_removed_setting_in_a_reload_stops_evictions_until_it_is_deleted(setti
 
 def test_a_harmless_removed_key_is_only_noted(start, tmp_path, caplog):
     caplog.set_level(logging.INFO, "sources.policy_file")
-    site = hot()
+    site = saturated_site()
     file = PolicyFile(write_policy(tmp_path / "policy.yaml", policy_to_dict(policy()), HARMLESS))
 
     start(site, policy=file)

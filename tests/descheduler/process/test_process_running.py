@@ -13,14 +13,14 @@ from simulator.kube.faults import Fail, LostAnswer, LostRequest
 from simulator.kube.objects import Failure
 from sources.kube.api import Forbidden
 from tests.builders import NOW
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.process.parts import runner
 from tests.descheduler.site import Site, policy
 
 
 @pytest.mark.slow
 def test_the_loop_follows_the_policys_step_unless_told_otherwise() -> None:
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     process = site.process()
 
     runner(process, stop=SteppingEvent(site.clock, stop_at=60)).loop()
@@ -32,12 +32,12 @@ def test_the_loop_follows_the_policys_step_unless_told_otherwise() -> None:
 
 @pytest.mark.slow
 def test_fc_025_a_pod_that_is_refused_for_ever_keeps_the_loop_from_no_other_node() -> None:
-    site = hot(retryFor="10m")
+    site = saturated_site(retryFor="10m")
     site.server.faults.add(Fail(Failure(429, "TooManyRequests", "no")), path="*/web-0/eviction", times=math.inf)
     site.add("late", "n3", "rest", "rest")
     site.demands["late"] = 1.5
     site.others["rest"] -= 3.0
-    site.clock.call_after(20, lambda: site.others.update(n3=3.0))  # n3 turns hot while web-0 is tried again
+    site.clock.call_after(20, lambda: site.others.update(n3=3.0))  # n3 turns saturated while web-0 is tried again
     process = site.process()
 
     class Renewing(SteppingEvent):
@@ -52,7 +52,7 @@ def test_fc_025_a_pod_that_is_refused_for_ever_keeps_the_loop_from_no_other_node
 
 @pytest.mark.expects_traceback("KeyError: 'api'")
 def test_a_cycle_that_fails_ends_nothing_but_itself(caplog: pytest.LogCaptureFixture) -> None:
-    site = hot()
+    site = saturated_site()
     process = site.process()
     site.demands = {"web": 1.5}  # the script of the signals now fails on the pods of `api`
 
@@ -67,7 +67,7 @@ def test_a_cycle_that_fails_ends_nothing_but_itself(caplog: pytest.LogCaptureFix
 
 
 def test_a_process_that_does_not_lead_stands_by() -> None:
-    site = hot()
+    site = saturated_site()
     site.process("leader")
     process = site.process("standby")
 
@@ -78,7 +78,7 @@ def test_a_process_that_does_not_lead_stands_by() -> None:
 
 
 def test_a_new_leader_plans_nothing_before_its_first_cycle(monkeypatch: pytest.MonkeyPatch) -> None:
-    site = hot()
+    site = saturated_site()
     site.process("leader")
     standby, loaded = runner(site.process("standby")), LoadedPolicy(policy=site.policy, hash="abc")
     standby.step(loaded)
@@ -92,7 +92,7 @@ def test_a_new_leader_plans_nothing_before_its_first_cycle(monkeypatch: pytest.M
 
 
 def test_an_observing_process_decides_without_leading() -> None:
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     site.process("leader")
 
     result = runner(site.process("dry")).step(LoadedPolicy(policy=site.policy, hash="abc"))
@@ -102,7 +102,7 @@ def test_an_observing_process_decides_without_leading() -> None:
 
 
 def test_a_single_enforcing_run_without_the_lease_does_nothing() -> None:
-    site = hot()
+    site = saturated_site()
     leader = site.process("leader")
     process = site.process("once")
 
@@ -118,7 +118,7 @@ def test_a_single_enforcing_run_without_the_lease_does_nothing() -> None:
 
 
 def test_a_single_enforcing_run_that_may_not_ask_for_the_lease_says_so() -> None:
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no leases")), path="*/leases*", times=math.inf)
     process = site.process("once")
 
@@ -129,7 +129,7 @@ def test_a_single_enforcing_run_that_may_not_ask_for_the_lease_says_so() -> None
 
 
 def test_a_single_run_takes_over_from_a_dead_one() -> None:
-    site = hot()
+    site = saturated_site()
     site.process("killed")
 
     result = runner(site.process("once")).once()
@@ -139,7 +139,7 @@ def test_a_single_run_takes_over_from_a_dead_one() -> None:
 
 @pytest.mark.parametrize(("fault", "state", "seconds"), [(LostAnswer(), "Accepted", 10), (LostRequest(), "Denied", 75)])
 def test_a_single_run_waits_for_what_its_unanswered_call_became(fault: LostAnswer, state: str, seconds: float) -> None:
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(fault, path="*/eviction")
     process = site.process()
 
@@ -150,7 +150,7 @@ def test_a_single_run_waits_for_what_its_unanswered_call_became(fault: LostAnswe
 
 
 def test_a_single_run_that_is_told_to_end_leaves_the_call_open() -> None:
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(LostRequest(), path="*/eviction")
 
     runner(site.process(), stop=SteppingEvent(site.clock, stop_at=4)).once()
@@ -173,7 +173,7 @@ def test_a_single_run_decides_as_the_loop_does_given_the_same_history() -> None:
 
 @pytest.mark.parametrize(("digest", "later", "cycles"), [("abc", 0, False), ("new", 0, True), ("abc", 700, True)])
 def test_a_second_observer_leaves_the_same_policy_to_a_leader_that_reports(digest, later, cycles):
-    site = hot(enforce=[])
+    site = saturated_site(enforce=[])
     site.process("leader").run()
     reporter = Reporter(site.server, namespace="bayplan-system", clock=site.clock)
     second = replace(runner(site.process("second")), is_reported=reporter.is_current_for)
@@ -183,7 +183,7 @@ def test_a_second_observer_leaves_the_same_policy_to_a_leader_that_reports(diges
 
 
 def test_after_slow_reads_a_single_run_waits_less_for_its_surges(monkeypatch):
-    site, waits = hot(enforce=[]), []
+    site, waits = saturated_site(enforce=[]), []
     process, read = site.process(), type(site.signals).history
     monkeypatch.setattr(type(site.signals), "history", lambda *a, **k: (site.clock.advance(50), read(*a, **k))[1])
     monkeypatch.setattr(process.cycle.moves, "finish", waits.append)

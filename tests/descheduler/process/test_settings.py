@@ -39,7 +39,7 @@ BUSY: Final = Fail(Failure(429, "TooManyRequests", "no", (FailureCause("Disrupti
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Scenario:
-    """One setting in two versions, in a cluster with a hot n1 that `prepare` changes.
+    """One setting in two versions, in a cluster with a saturated n1 that `prepare` changes.
 
     `nodes`, `pods` and `slos` are what the signals say; `given` are other settings that both runs have.
     """

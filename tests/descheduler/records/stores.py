@@ -1,4 +1,4 @@
-"""Opens the ledger as one process would, and writes records to it."""
+"""Opens the record store as one process would, and writes records to it."""
 
 from descheduler.records.store import RecordStore
 from policies.values.evictions import EvictionRecord, RecordState
@@ -7,7 +7,7 @@ from tests.descheduler.builders import make_record
 
 
 def keeper(server: ApiServer, writer: str = "a") -> RecordStore:
-    """Return the ledger's keeper in one process."""
+    """Return the record store of one process."""
     return RecordStore(server.connect(writer), namespace="bayplan-system", writer=writer, clock=server.clock)
 
 

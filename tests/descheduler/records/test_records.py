@@ -237,7 +237,8 @@ def test_old_records_are_deleted_a_hundred_at_a_time_and_only_as_they_were_read(
     records = record_list.read().records
     record_list.land(records[0], landed(Landing.MOVED))
 
-    assert record_list.forget(records) == 99
+    record_list.forget(records)
+
     assert sorted(states(server)) == ["uid-000", "uid-100", "uid-101"]
 
 

@@ -1,4 +1,4 @@
-"""The read before an eviction leaves out old periods, but returns what a list of the whole ledger would."""
+"""The read before an eviction leaves out old periods, but returns what a list of all records would."""
 
 import pytest
 
@@ -32,7 +32,7 @@ def api(server):
 
 @pytest.fixture
 def ours(server, api):
-    """Return a keeper that has just listed a ledger of many records from half an hour ago."""
+    """Return a keeper that has just listed many records from half an hour ago."""
     made = RecordStore(api, namespace="bayplan-system", writer="a", clock=server.clock)
     made.read()
     for number in range(OLD):

@@ -1,4 +1,4 @@
-"""The ledger stays bounded under a steady policy, and what it forgets changes no safety check's answer."""
+"""The records stay few under a steady policy, and what is forgotten changes no safety check's answer."""
 
 from dataclasses import replace
 
@@ -55,7 +55,7 @@ def pruned(records, cluster, policy):
 
 
 def live_through(records, policy, **changes):
-    """Return the ledger after writing the records in order, with a pruning before each day's first."""
+    """Return the records that remain after writing them in order, with a pruning before each day's first."""
     record_list, day = [], None
     for record in sorted(records, key=lambda record: record.at):
         if day != (day := record.at // DAY):

@@ -1,4 +1,4 @@
-"""The readers of the ledger skip most of its records. They must find what they would if they read every one."""
+"""Most readers of the records skip most of them. They must find what they would if they read every one."""
 
 import random
 from dataclasses import replace

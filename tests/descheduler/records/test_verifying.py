@@ -3,7 +3,7 @@
 from typing import Any
 
 from descheduler.records import verifying
-from descheduler.records.verifying import HeadroomAndSlack, LandingTimes
+from descheduler.records.verifying import LandingTimes
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
@@ -216,14 +216,14 @@ def test_what_has_not_landed_or_was_not_measured_before_is_not_measured_after() 
 
 
 def test_only_figures_that_were_taken_before_are_taken_after() -> None:
-    figures = HeadroomAndSlack(headroom={"n1": 0.3}, slack={"new": 0.25})
+    figures = {"headroom": {"n1": 0.3}, "slack": {"new": 0.25}}
 
-    ((_, both),) = verifying.measure([moved()], figures)
-    ((_, one),) = verifying.measure([moved(before={"headroom": -0.1})], figures)
+    ((_, both),) = verifying.measure([moved()], **figures)
+    ((_, one),) = verifying.measure([moved(before={"headroom": -0.1})], **figures)
 
     assert both.after == {"headroom": 0.3, "source.headroom": 0.3, "slack": 0.25}
     assert one.after == {"headroom": 0.3, "source.headroom": 0.3}
 
 
 def test_nothing_is_written_while_the_figures_are_not_known() -> None:
-    assert verifying.measure([moved()], HeadroomAndSlack(headroom={"n2": 0.3}, slack={})) == ()
+    assert verifying.measure([moved()], headroom={"n2": 0.3}, slack={}) == ()

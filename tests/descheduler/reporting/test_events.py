@@ -67,11 +67,11 @@ def test_other_checks_and_other_pods_are_other_events(server: ApiServer) -> None
     assert len(server.all("events")) == 3
 
 
-def test_a_flood_is_cut_and_counted(server: ApiServer) -> None:
+def test_a_flood_is_cut(server: ApiServer) -> None:
     events = writer(server, most=2)
 
     assert events.tell(refused(f"web-{number}") for number in range(5)) == 2
-    assert events.left_out == 3
+    assert len(server.all("events")) == 2
 
 
 def test_what_was_told_is_forgotten_in_the_end(server: ApiServer) -> None:
@@ -85,10 +85,11 @@ def test_what_was_told_is_forgotten_in_the_end(server: ApiServer) -> None:
 
 
 def test_an_event_that_cannot_be_written_is_counted_and_tried_again(server: ApiServer) -> None:
-    events = writer(server)
+    failures = []
+    events = EventWriter(server, instance="pod-1", clock=server.clock, on_failure=lambda: failures.append("failed"))
     server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="*/events")
 
-    assert (events.tell([refused()]), events.failed) == (0, 1)
+    assert (events.tell([refused()]), failures) == (0, ["failed"])
     assert events.tell([refused()]) == 1
 
 

@@ -17,7 +17,7 @@ from simulator.kube.faults import After, Before, LostAnswer, LostRequest
 from simulator.kube.objects import merged
 from sources.kube.report.clock_leap import CLOCK_LEAP
 from sources.kube.report.totals import DAILY_TOTALS, decode_account, decode_daily_totals
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import OWN
 from tests.totals import totals_in
 
@@ -47,7 +47,7 @@ def run_anew(site, *names, every=120):
 
 def moves_after_a_kill(writes):
     """Return the counted and the true moves, or None if the process makes fewer writes."""
-    site = hot()
+    site = saturated_site()
     process = site.process()
     site.server.calls.clear()
 
@@ -76,7 +76,7 @@ def test_a_kill_after_any_write_neither_loses_nor_doubles_a_move():
 
 @pytest.mark.parametrize("fault", [LostAnswer(), LostRequest()])
 def test_a_write_without_an_answer_is_made_up_for_once(fault):
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(fault, method="POST", path=REPORTS)
     process = site.process()
 
@@ -87,7 +87,7 @@ def test_a_write_without_an_answer_is_made_up_for_once(fault):
 
 
 def test_a_leader_that_is_overtaken_during_its_write_adds_nothing():
-    site = hot()
+    site = saturated_site()
     site.server.faults.add(Before(lambda: run_anew(site, "b")), method="POST", path=REPORTS, user="a")
 
     site.process().run()
@@ -96,7 +96,7 @@ def test_a_leader_that_is_overtaken_during_its_write_adds_nothing():
 
 
 def test_totals_outlast_the_records():
-    site = hot()
+    site = saturated_site()
 
     run_anew(site, *"abcde", every=2 * DAY)
 
@@ -104,8 +104,8 @@ def test_totals_outlast_the_records():
     assert stored(site).by_namespace(observed=False)["default"]["moves"] == 1
 
 
-def test_a_node_that_is_observed_to_be_hot_for_two_weeks_costs_one_move():
-    site = hot(enforce=[])
+def test_a_node_that_is_observed_to_be_saturated_for_two_weeks_costs_one_move():
+    site = saturated_site(enforce=[])
 
     run_anew(site, *"abcdefg", every=2 * DAY)
 
@@ -115,7 +115,7 @@ def test_a_node_that_is_observed_to_be_hot_for_two_weeks_costs_one_move():
 
 @pytest.mark.parametrize("lands_on", ["n1", "n2"])
 def test_the_eviction_of_a_last_ready_pod_is_a_gap_until_its_replacement_is_ready(lands_on):
-    site = hot(minReadyReplicas=0, limits=[{"scope": "cluster", "max": 1, "window": "1h"}])
+    site = saturated_site(minReadyReplicas=0, limits=[{"scope": "cluster", "max": 1, "window": "1h"}])
     site.place, site.demands = lambda _: lands_on, {"web": 0.01, "api": 0.01, "solo": 2.4}
     site.add("solo", "n1")
     process = site.process()
@@ -129,7 +129,7 @@ def test_the_eviction_of_a_last_ready_pod_is_a_gap_until_its_replacement_is_read
 
 @pytest.mark.parametrize("damage", [lambda text: text[:-8], lambda _: "ü", lambda _: "eJyLjgUAARUAuQ=="])
 def test_damaged_totals_are_unknown_and_then_begin_anew(damage, caplog):
-    site = hot()
+    site = saturated_site()
     run_anew(site, "a")
     report = site.server.find("deschedulerreports", "descheduler", OWN)
     text = damage(report["metadata"]["annotations"][DAILY_TOTALS])
@@ -145,7 +145,7 @@ def test_damaged_totals_are_unknown_and_then_begin_anew(damage, caplog):
 @pytest.mark.expects_traceback("daily totals: ZeroDivisionError")
 def test_an_error_in_counting_stops_neither_the_move_nor_the_report(monkeypatch):
     monkeypatch.setattr(TotalsCounter, "count", lambda *_, **__: 1 / 0)
-    site = hot()
+    site = saturated_site()
 
     site.process().run()
 
@@ -188,7 +188,7 @@ def test_moves_for_many_long_names_crowd_out_neither_the_report_nor_the_namespac
 @pytest.mark.parametrize("wrong_by", [400 * DAY, 3 * DAY, -400 * DAY])
 @pytest.mark.parametrize("restarts", [False, True], ids=["one process", "a CronJob"])
 def test_a_few_minutes_with_a_wrong_date_erase_nothing(wrong_by, restarts):
-    site = hot()
+    site = saturated_site()
     process = site.process()
     process.run()
     process.run(after=300)
@@ -213,7 +213,7 @@ def test_a_few_minutes_with_a_wrong_date_erase_nothing(wrong_by, restarts):
 
 
 def test_a_date_that_stays_lets_old_days_and_records_expire():
-    site = hot()
+    site = saturated_site()
     process = site.process()
     process.run()
     process.run(after=300)
@@ -226,7 +226,7 @@ def test_a_date_that_stays_lets_old_days_and_records_expire():
 
 
 def test_a_wrong_date_ends_the_following_of_no_move():
-    site = hot()
+    site = saturated_site()
     process = site.process()
     process.run()
     process.run(after=300)

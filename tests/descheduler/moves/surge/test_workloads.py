@@ -129,7 +129,7 @@ def test_workload_that_keeps_growing_is_given_back_and_does_not_surge_again():
         process.run(after=5)
     undone = surge(site)
 
-    messages = [later(site, 10 * DAY).message for _ in range(2)]  # the first run tidies the ledger
+    messages = [later(site, 10 * DAY).message for _ in range(2)]  # the first run tidies the records
     site.edit("deployments", "web", {"metadata": {"annotations": {SURGE: "true"}}})
 
     assert (undone["phase"], undone["added"]) == ("Undone", 2)

@@ -20,7 +20,7 @@ from sources.signals.reader import Inventory
 from sources.signals.slack import SlackPoller
 from tests.backfilled import Undated, prometheus_with
 from tests.builders import GIB, NOW, make_node, make_pod
-from tests.descheduler.cycles import hot
+from tests.descheduler.cycles import saturated_site
 from tests.descheduler.process.parts import setting
 from tests.latency_objectives import policy_with
 from tests.sources.http_fake import HttpFake, Reply, serve
@@ -172,7 +172,7 @@ def test_a_service_checks_a_large_cluster_by_a_few_names(proxy):
 
 
 def opted_in():
-    site = hot()
+    site = saturated_site()
     site.edit("deployments", "web", {"metadata": {"annotations": {"bayplan.dev/move-for-load": "true"}}})
     return site
 

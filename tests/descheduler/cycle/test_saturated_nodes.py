@@ -1,4 +1,4 @@
-"""Who goes from a hot node and who does not, and what is said of it."""
+"""Who goes from a saturated node and who does not, and what is said of it."""
 
 from dataclasses import dataclass, replace
 
@@ -127,7 +127,7 @@ def test_a_protected_pod_stays_and_the_refusal_names_its_check_everywhere(case, 
     assert_refused_everywhere(site, process, caplog.text, pod="web-0", check=check)
 
 
-def test_of_two_replicas_on_hot_nodes_one_goes_and_the_limit_keeps_the_other(caplog):
+def test_of_two_replicas_on_saturated_nodes_one_goes_and_the_limit_keeps_the_other(caplog):
     caplog.set_level("INFO")
     site = new_site(demands={"web": 1.0}, others={"n1": 3.6, "n3": 3.6})
     site.add("web", "n1", "n3", "rest", "rest")
@@ -163,10 +163,12 @@ def site_with_use(use_of_n1, *, pressure):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("hot_for", "evicted"), [(DESCHEDULE_AFTER - 45, []), (DESCHEDULE_AFTER + 45, ["web-0"])])
-def test_a_node_that_is_hot_for_a_moment_loses_nobody(hot_for, evicted, caplog):
+@pytest.mark.parametrize(
+    ("saturated_for", "evicted"), [(DESCHEDULE_AFTER - 45, []), (DESCHEDULE_AFTER + 45, ["web-0"])]
+)
+def test_a_node_that_is_saturated_for_a_moment_loses_nobody(saturated_for, evicted, caplog):
     caplog.set_level("INFO")
-    site = site_with_use(lambda moment: 0.95 if began <= moment < began + hot_for else 0.1, pressure=0.5)
+    site = site_with_use(lambda moment: 0.95 if began <= moment < began + saturated_for else 0.1, pressure=0.5)
     began = site.clock.now()
 
     run_cycles(site, 12)
