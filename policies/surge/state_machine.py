@@ -93,8 +93,12 @@ def _while_cluster_is_unreadable(record: EvictionRecord, context: EvictionContex
 
 def _once_old_pod_is_gone(record: EvictionRecord, context: EvictionContext) -> EvictionRecord:
     """End the surge. It counts as an eviction only if Bayplan had asked for one."""
-    if surge_of(record).phase is SurgePhase.EVICTING:
-        return ended(record, SurgePhase.DONE, now=context.now, ready_for=context.policy.eviction.ready_for)
+    surge = surge_of(record)
+    if surge.phase is SurgePhase.EVICTING:
+        # Nobody has looked at the replacement since the call, as after a crash. That time does not count as Ready.
+        unseen_for = context.now - surge.called_at if surge.called_at else 0.0
+        ready_for = context.policy.eviction.ready_for + unseen_for
+        return ended(record, SurgePhase.DONE, now=context.now, ready_for=ready_for)
     record = giving_back(record, Cause.POD_ENDED, "the pod ended or was deleted")
     return ended(record, SurgePhase.ABANDONED, now=context.now)
 

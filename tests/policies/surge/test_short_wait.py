@@ -107,6 +107,14 @@ def test_landing_is_confirmed_only_after_the_full_wait(given, expected):
     assert state_machine.next_step(landed, state(old=None)).verification.landing is expected
 
 
+@cases({"evicted early": (5, Landing.PENDING), "evicted after the full wait": (30, Landing.MOVED)})
+def test_time_after_a_crash_does_not_confirm_the_landing(given, expected):
+    called = record(SurgePhase.EVICTING, replacement="new", ready_ago=60 + given)
+    called = replace(called, surge=replace(called.surge, called_at=NOW - 60))
+
+    assert state_machine.next_step(called, state(old=None, new=UNREADY)).verification.landing is expected
+
+
 @cases({"29 s": (29, "has not yet been Ready for 30 s"), "30 s": (30, None)})
 def test_next_pod_waits_in_full_even_if_several_may_move_at_once(given, expected):
     done = surged("Done", ago=given - 5, replacement="new", ready_ago=given)
