@@ -49,6 +49,15 @@ def has_good_record(record: EvictionRecord, context: EvictionContext) -> bool:
     return not any(_overlaps(other, began, context) or _went_badly(other, context) for other in others)
 
 
+def has_flapped(record: EvictionRecord, context: EvictionContext) -> bool:
+    """Return whether a surge's replacement has lost its readiness since the last step saw it Ready."""
+    seen = record.verification
+    new = context.cluster.pods.get(seen.replacement_uid or "")
+    if new is None or seen.ready_at is None:
+        return False
+    return not new.ready or (new.ready_since or 0.0) > seen.ready_at
+
+
 def _is_healthy(pod: Pod) -> bool:
     """Return whether a pod is Ready, and has never restarted."""
     return pod.ready and not pod.terminating and pod.health is None

@@ -6,9 +6,10 @@
    next phase. Then it waits, evicts the old pod, or has `undo.py` roll the surge back.
 
 The steps are the same whether a rule or a plan takes them. All of a surge's state is in its record and in its pod's
-labels and annotations, so any leader can continue it.
+labels and annotations, so any leader can continue it. Only that a replacement has flapped is kept in memory.
 """
 
+from collections import deque
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import replace
 from http import HTTPStatus
@@ -50,6 +51,7 @@ from sources.runtime import Clock
 type LastCheck = Callable[[Candidate, RecordList], Refusal | None]
 """Runs the safety checks on fresh state just before an eviction. It is given all records but the move's own."""
 _MAY_EVICT: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
+_MOST_FLAPPED: Final = 100  # arbitrary; more surges than are open at once
 # Waiting would not help after these answers.
 _FINAL_REFUSALS: Final = frozenset(
     {AnswerKind.FORBIDDEN, AnswerKind.SEVERAL_BUDGETS, AnswerKind.DENIED, AnswerKind.OTHER}
@@ -89,6 +91,7 @@ class SurgeRunner(Undoer):
         self._stopping = stopping
         self._reader = MoveReader(api, self._server_time)
         self._obstacles = ObstacleFinder(api, clock=clock, namespace=controls.namespace)
+        self._flapped = deque[str](maxlen=_MOST_FLAPPED)  # names of records; a pod shows only its last change
 
     # ------------------------------------------------------------------ start
 
@@ -255,6 +258,10 @@ class SurgeRunner(Undoer):
 
     def _may_wait_briefly(self, record: EvictionRecord, context: EvictionContext) -> bool:
         """Return whether the short wait applies. The records are read only if nothing else rules that out."""
+        if short_wait.has_flapped(record, context):
+            self._flapped.append(record.name)
+        if record.name in self._flapped:
+            return False
         pod = context.cluster.pods.get(record.pod_uid)
         if pod is None or not short_wait.can_spare_early(transitions.candidate_of(record, pod), context):
             return False

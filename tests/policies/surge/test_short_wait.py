@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from policies.eviction.checks.history import check_in_flight
 from policies.surge import state_machine
-from policies.surge.short_wait import can_spare_early, has_good_record
+from policies.surge.short_wait import can_spare_early, has_flapped, has_good_record
 from policies.values.cluster import Taint
 from policies.values.evictions import Landing
 from policies.values.health import ContainerHealth, PodHealth
@@ -84,6 +84,20 @@ def test_workload_must_have_a_good_record(given, expected):
     _, context = scene(given)
 
     assert has_good_record(record(), replace(context, records=(*context.records, record()))) is expected
+
+
+@cases(
+    {
+        "still Ready": ((9, {"ready_since": NOW - 9}), False),
+        "Ready for the first time": ((None, {"ready_since": NOW - 2}), False),
+        "unready again": ((9, UNREADY), True),
+        "Ready anew": ((9, {"ready_since": NOW - 2}), True),
+    }
+)
+def test_replacement_has_flapped_if_it_was_seen_ready_before(given, expected):
+    ready_ago, new = given
+
+    assert has_flapped(record(replacement="new", ready_ago=ready_ago), state(new=new).context) is expected
 
 
 @cases(

@@ -17,11 +17,16 @@ def shop():
         yield shop
 
 
-def move_first_pod(shop, *, probe=True, **eviction):
-    """Taint the node of two of four replicas. Return the first replacement, once the old pod has gone."""
+def misplace_two_pods(shop, *, probe=True, **eviction):
+    """Taint the node of two of four replicas."""
     shop.deploy("web", "n1", "n1", "n2", "n3", uses=0.1, spec=pod_spec(probe=probe))
     shop.enforce(eviction={"misplacedFor": "0s"} | eviction)
     shop.edit("n1", spec={"taints": [{"key": "dedicated", "effect": "NoSchedule"}]})
+
+
+def move_first_pod(shop, **given):
+    """Return the first replacement, once the old pod has gone."""
+    misplace_two_pods(shop, **given)
     assert shop.until(shop.evicted, 300), shop.refusals
     return replacement_of(shop, shop.records()[0])
 
@@ -59,6 +64,21 @@ def test_others_wait_in_full(shop, given, wait):
     new = move_first_pod(shop, **given)
 
     assert shop.records()[0].at - new.ready_since >= wait
+
+
+def test_replacement_that_flapped_waits_in_full(shop):
+    misplace_two_pods(shop)
+    assert shop.until(lambda: any(record.verification.ready_at for record in shop.records()), 300), shop.refusals
+    assert not shop.evicted()
+    new = replacement_of(shop, shop.records()[0])
+    probe(shop, new, ready=False)
+    shop.wait(6)
+
+    probe(shop, new, ready=True)
+
+    assert shop.until(shop.evicted, 300), shop.refusals
+    first = shop.records()[0]
+    assert first.at - replacement_of(shop, first).ready_since >= 30
 
 
 def test_replacement_that_fails_after_the_old_pod_went_stops_its_workload(shop):
