@@ -202,15 +202,6 @@ class DepartedSince:
         return pod is None or not _stays(pod) or _bound_at(pod) > self.since
 
 
-def possible_departures(cluster: Cluster, *, since: float) -> DepartedSince:
-    """Return the names of the pods that may have left their nodes since the given time.
-
-    The name of a pod that was bound after that time is included, because an earlier pod may have had the same name.
-    """
-    staying = {str(pod): pod for pod in cluster.pods.values() if _stays(pod) and _bound_at(pod) <= since}
-    return DepartedSince(staying, since)
-
-
 def leaving_pods(cluster: Cluster, nodes: Container[str]) -> frozenset[str]:
     """Return the names of the terminating or finished pods on the given nodes."""
     return frozenset(str(pod) for pod in select(cluster.pods, _is_leaving) if pod.node in nodes)

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from policies.buoyancy.departed_load import departed_loads, possible_departures, read_records, split_by_grace
+from policies.buoyancy.departed_load import DepartedSince, departed_loads, read_records, split_by_grace
 from policies.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
 from policies.rules.load import saturated_nodes
 from policies.rules.objectives import soft_slo
@@ -192,7 +192,7 @@ def test_whose_samples_tell_of_load_that_is_gone() -> None:
     young = make_pod("young", node="n1", bound_at=NOW - STEP)
     ending = make_pod("ending", node="n1", bound_at=0.0, terminating=True)
 
-    found = possible_departures(make_cluster([], [STAYS, young, ending]), since=NOW - 60)
+    found = DepartedSince({str(pod): pod for pod in (STAYS, young, ending)}, since=NOW - 60)
 
     assert [name in found for name in ("default/web", "default/young", "default/ending", GONE)] == [
         False,
