@@ -36,7 +36,7 @@ def test_policy_that_needs_every_node_gets_them_and_no_right(write):
     screen = screen_of(write(cluster(101), HOST, "--policy=policy.yaml"))
 
     assert "percentageOfNodesToScore: 100" in screen
-    assert "over three times the CPU time" in screen
+    assert "about three times the CPU time" in screen
     assert "nominate" not in written().get("extender", {})
 
 
