@@ -57,7 +57,7 @@ from policies.explain.situation import find_overloads
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.placement.avoided_nodes import find_avoided_nodes
-from policies.rules.analysis import SignalAnalysis, overloaded_nodes
+from policies.rules.analysis import SignalAnalysis, nodes_to_relieve
 from policies.rules.objectives.replicas import cpu_use
 from policies.scope import uses_enrolment
 from policies.values.cluster import Cluster
@@ -239,7 +239,7 @@ class Cycle:
     def _pass_over(self, state: CycleState) -> CycleState:
         """Mark the overloaded nodes from which no pod can move now, so that their pods need not be measured."""
         # While a plan runs, no node is passed over: the plan may have to make way for a move from any of them.
-        if state.analysis is None or self._deps.gate.plan or not overloaded_nodes(state.analysis):
+        if state.analysis is None or self._deps.gate.plan or not nodes_to_relieve(state.analysis):
             return state
         context = state.context(own_namespace=self._deps.own_namespace)
         state = state.passing_over(refuse_whole_nodes(state, context))

@@ -14,7 +14,7 @@ from policies.eviction.checks.order import CHECK_NAMED
 from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
-from policies.rules.analysis import SignalAnalysis, overloaded_nodes
+from policies.rules.analysis import SignalAnalysis, nodes_to_relieve
 from policies.rules.load.memory import PAGE_CACHE
 from policies.rules.load.saturated_nodes import NO_HISTORY, THIN_COVERAGE
 from policies.rules.load.throttling import OWN_LIMIT
@@ -62,7 +62,7 @@ class StuckNodes:
         """Yield the outcomes of the nodes that need no new look."""
         observer = replace(context, observing=True)
         contexts = _Contexts(context, observer, replace(observer, hypothetical=True))
-        for node in sorted(overloaded_nodes(seen) & self._looks.keys()):
+        for node in sorted(nodes_to_relieve(seen) & self._looks.keys()):
             if not (self._is_due(node, seen) or _has_changed(node, self._looks[node], seen)):
                 outcomes = [_still_refused(outcome, contexts) for outcome in self._looks[node].outcomes]
                 yield from filter(None, outcomes) if all(outcomes) else ()

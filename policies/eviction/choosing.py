@@ -1,7 +1,7 @@
 """Chooses the pods to evict, from the proposals that the rules have made. Nothing is evicted here.
 
 A proposal lists candidates in its rule's order of preference. Its victim is the first candidate that passes every
-safety check (every safety check) and has a destination. `verdict/judging.py` decides that for a single candidate.
+safety check and has a destination. `verdict/judging.py` decides that for a single candidate.
 
 Proposals are handled in order, on one shared forecast of the cluster. Each victim is added to the forecast before the
 next proposal is checked. It then counts against the limits, its PDB and its workload's Ready replicas, and its requests
@@ -47,8 +47,7 @@ def choose(
     """Return the outcome of each proposal, in order, with all refusals.
 
     A proposal that allows several victims has one outcome for each.
-    `standings` are the newest node scores. The nodes in `recovering` are overloaded or have not fully recovered, and
-    cannot be destinations.
+    `standings` are the newest node scores. The nodes in `recovering` cannot be destinations.
     """
     proposed = frozenset(candidate.pod.uid for proposal in proposals for candidate in proposal.candidates)
     forecast = forecast_cluster(replace(context, proposed=proposed), standings, recovering)
@@ -99,7 +98,7 @@ def _choose_victim(proposal: Proposal, forecast: ClusterForecast, group_refusals
         # An earlier victim may have solved this pod's problem. Nothing is wrong then, so no refusal is reported.
         if check_needed(candidate, forecast) is not None:
             continue
-        # A pod that is safe to move may still be too small to relieve its overloaded node.
+        # A pod that is safe to move may still be too small to relieve its saturated node.
         answer = check_relief(check(candidate))
         if isinstance(answer, Victim):
             victim = _with_explanation(answer, candidate, forecast)

@@ -1,4 +1,4 @@
-"""The input of every safety check: the indexed cluster and ledger, the policy, and the victims chosen so far."""
+"""The input of every safety check: the indexed cluster and records, the policy, and the victims chosen so far."""
 
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
@@ -86,9 +86,9 @@ class EvictionContext:
 
     # --- What happened earlier, and what this cycle has decided so far ---
 
-    # The whole ledger of evictions, including those that were refused or only observed.
+    # The records of all evictions, including those that were refused or only observed.
     records: tuple[EvictionRecord, ...] = ()
-    # False if the ledger was not read. An empty `records` then does not mean that nothing was evicted.
+    # False if the records were not read. An empty `records` then does not mean that nothing was evicted.
     has_records: bool = True
     # Since when earlier cycles have seen each problem. None if nothing is known of them, so that nothing waits.
     sightings: Sightings | None = None
@@ -103,7 +103,7 @@ class EvictionContext:
     measured: Container[str] = field(default=(), repr=False, compare=False)
     # The newest scores of each node, by its name.
     standings: Mapping[str, NodeStanding] = field(default_factory=dict, repr=False, compare=False)
-    # The nodes with a sustained overload.
+    # The nodes that have stayed saturated, and have not recovered yet.
     recovering: Collection[str] = ()
     # The nodes that are saturated, but not yet for long enough for a rule to act.
     newly_saturated: frozenset[str] = frozenset()

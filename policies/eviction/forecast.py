@@ -31,7 +31,7 @@ from policies.values.signals import Confidence, Floats, NodeStanding
 class ClusterForecast:
     """The expected requests and scores of all nodes once the chosen and in-flight moves are complete.
 
-    This is a mutable working copy for one cycle, built by `forecast_cluster`. `recovering` names the overloaded nodes.
+    This is a mutable working copy for one cycle, built by `forecast_cluster`. `recovering` is as in the context.
     `unsized` names the nodes that expect a pod of unknown size, and `expecting` the nodes that expect a pod whose load
     is not in their samples yet. `giving` names the nodes that lose a pod in this cycle.
 

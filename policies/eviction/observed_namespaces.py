@@ -2,7 +2,7 @@
 
 Real moves are chosen first, as if the others were out of scope. What they leave is then chosen from on paper.
 
-Observed moves never count against a real move, nor against its `eviction.maxRecords`, so the ledger can hold twice as
+Observed moves never count against a real move, nor against its `eviction.maxRecords`, so there can be twice as
 many records. A move for an objective is real only if both the service and the moved pod are in `enforce`. Real moves
 still respect what an observed service tolerates.
 """

@@ -1,6 +1,6 @@
 """What earlier moves mean for an optional move: one that evens out requests, or meets a soft constraint better.
 
-They count for as long as the ledger keeps their records, which is twice `eviction.coolDown.max` or longer.
+They count for as long as their records are kept, which is twice `eviction.coolDown.max` or longer.
 
 * A node that was relieved of load, or cleared for kept room, takes no pod, and the pod that left it stays where it is.
 * A pod does not return to a node that it left in an optional move, or for required pod affinity, anti-affinity or
@@ -31,7 +31,7 @@ def landed_badly(record: EvictionRecord, node: str | None) -> bool:
 
 
 def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[str, Collection[str]]]:
-    """Yield each reason in the ledger not to send a pod to some nodes, with the names of those nodes."""
+    """Yield each reason in the records not to send a pod to some nodes, with the names of those nodes."""
     view = context.view
     relieved = view.memo(
         (_made_room, context.observing), lambda: {record.node for record in view.records if _made_room(record, context)}

@@ -77,7 +77,7 @@ def _why_outscored(victim: Victim, node: str, forecast: ClusterForecast) -> str 
 
 
 def likelier_landings(victim: Victim, ranked: Sequence[str], forecast: ClusterForecast) -> list[str]:
-    """Return the next few nodes that would beat the rivals of the first one, and that the pod would not overload."""
+    """Return the next few nodes that would beat the rivals of the first one, and that the pod would not saturate."""
     occupancy = forecast.occupancy
     rows = forecast.occupancy.rows
     placing, feasible = predict_scheduling(victim.candidate, forecast)
@@ -85,13 +85,13 @@ def likelier_landings(victim: Victim, ranked: Sequence[str], forecast: ClusterFo
     rival = scores[~rows.named([ranked[0], *victim.alternatives])].max(initial=-1)
     # Equal weights give every node the full score for node affinity, which it would get as the destination.
     if_preferred = score_nodes(placing, occupancy, feasible, added=1 - node_affinity_weights(placing.pod, occupancy))
-    likelier = (if_preferred > rival) & ~_overloaded_by(victim.candidate, forecast)
+    likelier = (if_preferred > rival) & ~_saturated_by(victim.candidate, forecast)
     return [name for name in ranked[1:] if likelier[rows.row[name]]][:_MOST_RETRIES]
 
 
 def node_at_risk(candidate: Candidate, forecast: ClusterForecast) -> str | None:
     """Return a node that kube-scheduler may choose by itself, and that is in trouble or would be with the pod."""
-    return likely_node(predict_scores(candidate, forecast), _overloaded_by(candidate, forecast), forecast)
+    return likely_node(predict_scores(candidate, forecast), _saturated_by(candidate, forecast), forecast)
 
 
 def likely_node(scores: Counts, among: Mask, forecast: ClusterForecast) -> str | None:
@@ -102,7 +102,7 @@ def likely_node(scores: Counts, among: Mask, forecast: ClusterForecast) -> str |
     return forecast.occupancy.rows.nodes[int(harmful.argmax())].name
 
 
-def _overloaded_by(candidate: Candidate, forecast: ClusterForecast) -> Mask:
+def _saturated_by(candidate: Candidate, forecast: ClusterForecast) -> Mask:
     saturated = below(forecast.headroom_with(candidate), forecast.context.policy.buoyancy.deschedule_below)
     return np.asarray(saturated | forecast.occupancy.rows.named(forecast.recovering))
 

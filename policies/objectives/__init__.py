@@ -1,4 +1,4 @@
-"""Computes slack, which says how far a pod or workload is from missing its service level objective (SLO).
+"""Computes slack, which says how far a pod or workload is from missing its objective.
 
 The idea is from the paper "Beyond the Limits: Flexible and Congestion-Aware Cluster Scheduling for the Cloud":
 

@@ -1,4 +1,4 @@
-"""Evaluates service level objectives (SLOs) per pod or workload, finding average slack and sustained breaches.
+"""Evaluates objectives per pod or workload, finding average slack and sustained breaches.
 
 Series that match no live pod or workload are ignored, because a pod's series linger after it is deleted.
 """
@@ -112,7 +112,7 @@ class Objective:
 
     `subjects` and `verdicts` are in the same order. `verified` is False if there is no `age` query, in which case the
     objective causes no eviction. `remembers` is False while the history is too short to show a sustained breach.
-    Objectives in one line that read the same share one `Objective`, which has their `objective`.
+    Objectives in one line that read the same share one `Objective`, which has that line in `latency`.
     """
 
     slo: Slo
@@ -138,11 +138,11 @@ class Objective:
     def describe(self, slack: float, pod: Pod | None = None) -> str:
         """Put a slack into words, such as `p99 410 ms against 250`. Of a pod's histogram, only the bucket is known."""
         slo = self.slo
-        objective = self.latency
+        latency = self.latency
         limit = self.slo.at_most or 0.0
-        if objective is not None and not objective.percentile:
-            return f"{objective.indicator} {format_share(limit * (1 - slack))} against {format_share(limit)}"
-        what, unit = (slo.measure, slo.latency_unit) if objective is None else (f"p{objective.percentile:g}", 1.0)
+        if latency is not None and not latency.percentile:
+            return f"{latency.indicator} {format_share(limit * (1 - slack))} against {format_share(limit)}"
+        what, unit = (slo.measure, slo.latency_unit) if latency is None else (f"p{latency.percentile:g}", 1.0)
         if unit is None:
             return f"{slo.name} {format_slack(slack)}"
         seconds = limit * unit * (1 - slack)
@@ -243,7 +243,7 @@ def _as_slo(objective: LatencyObjective) -> Slo:
 
 
 def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:
-    """Return an objective as a `SoftLimit`. Its objective is NaN if the objective sets none."""
+    """Return an entry of `slos` as a `SoftLimit`, whose objective is NaN if the entry sets none."""
     more_is_better = slo.at_most is None
     objective = slo.at_least if more_is_better else slo.at_most
     return SoftLimit(
@@ -351,7 +351,7 @@ def _workloads(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) ->
 
 
 def slo_matcher(slo: Slo, policy: Policy) -> PodMatcher:
-    """Return a predicate for the pods that an objective applies to, by namespace and selector."""
+    """Return a predicate for the pods that an entry of `slos` applies to, by namespace and selector."""
     selector = slo.selector.compiled()
     named = frozenset(slo.namespaces)
     covers = named.__contains__ if named else policy.scope.namespaces.cover

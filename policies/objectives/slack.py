@@ -1,4 +1,4 @@
-"""objective slack, which says how far a pod is from missing its objective.
+"""Slack, which says how far a pod is from missing its objective.
 
     slack = (objective - measured) / objective    if lower is better, as for latency
     slack = (measured - objective) / objective    if higher is better, as for throughput

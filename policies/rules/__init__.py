@@ -4,7 +4,7 @@ A rule finds a problem and proposes candidates, best first. It does not decide w
 `policies/eviction/` checks that afterwards. Read `registry.py` first: it lists the rules, and builds those that a
 policy enables.
 
-* `load/` relieves overloaded nodes, and `slo/` helps services that miss their objectives.
+* `load/` relieves overloaded nodes, and `objectives/` helps services that miss their objectives.
 * `repair/` moves pods that are stuck or no longer allowed where they are.
 * `balance/` improves placement that is allowed but could be better.
 

@@ -1,4 +1,4 @@
-"""Analyses the cluster, signal history and ledger for the eviction rules, and builds their candidates.
+"""Analyses the cluster, signal history and records for the eviction rules, and builds their candidates.
 
 Per-pod usage is a large query, so it is fetched in a second step, and only for the most contended resource of each node
 that has a problem.
@@ -64,7 +64,7 @@ _JUMP: Final = 2.0  # times all other rises together; arbitrary
 class SignalAnalysis:
     """The result of analysing a cluster's signals: node saturation, contention and the state of each objective.
 
-    `contention` excludes the load of pods that the ledger shows as evicted. `pod_scores` is keyed by resource and
+    `contention` excludes the load of pods that the records show as evicted. `pod_scores` is keyed by resource and
     `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
     `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` and
     `pod_memory_failure` say why these queries failed; a cluster that lacks the series has no failure.
@@ -90,7 +90,7 @@ class SignalAnalysis:
     tolerances: Tolerances = NO_TOLERANCES
     examines_misses: bool = True  # False in a cycle that repeats what the last one found about them
     examines_unlisted_misses: bool = True  # paced apart, so that they delay no real cure
-    passed_over: frozenset[str] = frozenset()  # overloaded nodes whose refusal is known without a look at their pods
+    passed_over: frozenset[str] = frozenset()  # saturated nodes whose refusal is known without a look at their pods
     workload_objectives: WorkloadObjectives = field(default_factory=dict)
     unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `workload_objectives` have no value
     partly_measured: Mapping[str, str] = field(default_factory=dict)  # why others have one for some pods only
@@ -169,7 +169,7 @@ def undecided(
 def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the nodes where the load of a departed pod could change a decision.
 
-    These are the nodes that are or recently were overloaded, and the nodes that run a pod in breach of an objective.
+    These are the nodes that are or recently were saturated, and the nodes that run a pod in breach of an objective.
     """
     breaching = (pod.node or "" for objective in analysis.objectives for pod in objective.breaching())
     busy = analysis.contention.recovering.union(analysis.contention.saturated_now)
@@ -211,7 +211,7 @@ def without_departed_load(
 
 
 def _departed_loads(seen: SignalAnalysis, resource: str, traces: Traces) -> Iterator[DepartedLoad]:
-    """Yield the load of each departed pod, marked if the ledger accounts for it too."""
+    """Yield the load of each departed pod, marked if the records account for it too."""
     signals = seen.policy.signals
     signal = signals.resources[resource]
     since = float(traces.times.min(initial=math.inf)) - signal.rate_window - signals.stale_after
@@ -272,12 +272,12 @@ def examines_misses_in(analysis: SignalAnalysis, namespace: str) -> bool:
 
 
 def nodes_in_trouble(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the nodes that pods may be evicted from because of saturation, memory or a lasting objective breach."""
+    """Return the nodes that pods may be evicted from because of saturation, memory or a missed objective."""
     missing = {pod.node for pod in lasting_misses(analysis) if pod.node is not None}
-    return overloaded_nodes(analysis) | missing
+    return nodes_to_relieve(analysis) | missing
 
 
-def overloaded_nodes(analysis: SignalAnalysis) -> frozenset[str]:
+def nodes_to_relieve(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the nodes that are saturated or short of memory, except those that are passed over."""
     return frozenset((*analysis.contention.saturated, *memory_sources(analysis))) - analysis.passed_over
 
@@ -374,7 +374,7 @@ def check_memory_known(analysis: SignalAnalysis, sources: Iterable[str] | None =
 
 
 def present_saturation(analysis: SignalAnalysis) -> Saturation:
-    """Return the scores by which moves are weighed: on overloaded nodes, without the load that has left.
+    """Return the scores by which moves are weighed: on recovering nodes, without the load that has left.
 
     The other nodes keep theirs, since room for a pod must be measured, not inferred.
     """

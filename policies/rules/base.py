@@ -41,7 +41,7 @@ class RuleInput:
 
     @property
     def context(self) -> EvictionContext:
-        """The cluster and the ledger with their indexes (`context.view`). Without `shared`, the ledger is empty."""
+        """The cluster and the records with their indexes (`context.view`). Without `shared`, there are no records."""
         context = self.shared or preview_context(self.cluster, self.policy, observing=True)
         object.__setattr__(self, "shared", context)
         return context

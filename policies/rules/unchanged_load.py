@@ -47,7 +47,7 @@ class LoadSinceDecision:
         source = victim.candidate.node
         if _relieves_node(rule) and not victim.candidate.is_correction:
             resource = MEMORY if isinstance(rule.settings, MemoryRule) else self.then.contention.contested_on(source)
-            if refusal := self._check_still_overloaded(source, resource or ""):
+            if refusal := self._check_still_saturated(source, resource or ""):
                 return refusal
         if victim.destination is None:
             return None
@@ -57,7 +57,7 @@ class LoadSinceDecision:
                 return refusal
         return None
 
-    def _check_still_overloaded(self, node: str, resource: str) -> Refusal | None:
+    def _check_still_saturated(self, node: str, resource: str) -> Refusal | None:
         """Refuse once half of a node's overload is gone: the pod that was chosen may be the one that calmed down."""
         before = _score(self.then.saturation, node, resource)
         now = _score(self.present, node, resource)

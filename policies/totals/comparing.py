@@ -3,7 +3,7 @@
 All moves are undone together, or while observing made together, so several that relieve one node count once.
 
 In doubt, the estimate is low. Overload and misses on the nodes that the moves made busier are subtracted. An overload
-has ended only if it is over 92% on one side and at most 88% on the other. While observing, a saturated node is taken to
+has ended only if it is over 92% on one side and at most 88% on the other. While observing, a full node is taken to
 need 110%.
 
 A pod that is newer than a move may be on the source only because the move has made room there. Its gain therefore only
@@ -25,7 +25,7 @@ from policies.values.pods import Pod, belongs_to_node
 from policies.values.resources import CPU, MEMORY
 from policies.values.tolerances import MARGIN, SHARED_UP_TO
 
-_SATURATED: Final = 0.98  # from here on, use no longer shows how much CPU is wanted
+_FULL: Final = 0.98  # from here on, use no longer shows how much CPU is wanted
 _NEAR_LIMIT: Final = 0.1  # of a node; a learned limit may be this much too high, so it excuses no measured miss there
 
 
@@ -179,8 +179,8 @@ class Comparison:
         shift = self._shift[node, resource]
         if not self._observed:
             return math.nan if math.isnan(shift) else load
-        # The pods that wait on a saturated node would take part of what is freed.
-        return (max(load, 1.0 + SMALL_SHARE) if resource == CPU and load >= _SATURATED and shift < 0 else load) + shift
+        # The pods that wait on a full node would take part of what is freed.
+        return (max(load, 1.0 + SMALL_SHARE) if resource == CPU and load >= _FULL and shift < 0 else load) + shift
 
     def _without(self, node: str, resource: str) -> float:
         load = self._measured(node, resource)

@@ -1,11 +1,11 @@
 """Counts what held evictions have prevented, and for how long they made drains wait.
 
-* An outage was avoided if `assess` predicts a gap for a drained workload, and it had none. While observing, a gap
+* An outage was avoided if `assess` predicts downtime for a drained workload, and it had none. While observing, downtime
   counts if it ended within the hold's deadline.
 * A drain was unblocked if a workload's PDB never allows an eviction, and its pod was replaced. While observing, such a
   workload counts if it can surge.
 * The time added to drains is that for which any pod of a node was held, even if a PDB would have refused it too. While
-  observing, it is the gap.
+  observing, it is the downtime.
 """
 
 from collections import defaultdict

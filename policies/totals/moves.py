@@ -4,8 +4,8 @@
   observing, the figure is the most that were proposed at one time for a trouble.
 * A move was in vain if it was undone, if its replacement returned or was not Ready in time, or if
   `policies/eviction/benefit.py` judged it so. That is not known while observing.
-* A gap begins when Bayplan evicts a workload's last Ready pod, and lasts until the replacement is Ready or has timed
-  out. While observing, only their number is known.
+* A downtime begins when Bayplan evicts a workload's last Ready pod, and lasts until the replacement is Ready or has
+  timed out. While observing, only their number is known.
 * A pod counts as scheduled if a plan placed it on a node off which it moved another pod. While observing, the figure is
   the most such pods of a workload in one plan.
 * A node counts as freed if it was removed soon after consolidation moved its pods. While observing, the figure is the
@@ -74,10 +74,10 @@ def _count_observed(key: str, records: Iterable[EvictionRecord]) -> Iterator[Ent
 
 
 def count_aftermath(records: Iterable[EvictionRecord], cluster: Cluster, policy: Policy) -> Iterator[Entry]:
-    """Count how long gaps lasted, and the nodes that were removed after consolidation had moved their pods."""
+    """Count how long downtimes lasted, and the nodes that were removed after consolidation had moved their pods."""
     removed_within = policy.plan.consolidation.remove_within + _REMOVAL_TAKES
     for record in as_records(records).where(_has_aftermath):
-        if record.has_gap and _was_evicted(record) and (seconds := _gap_of(record, cluster, policy)):
+        if record.has_gap and _was_evicted(record) and (seconds := _downtime_of(record, cluster, policy)):
             yield _entry("gap", record, {Figure.GAP_SECONDS: seconds})
         emptied = record.rule == CONSOLIDATION and _was_evicted(record) and cluster.now - record.at <= removed_within
         if emptied and record.node not in cluster.nodes and NODES not in cluster.unreadable:
@@ -88,7 +88,7 @@ def _has_aftermath(record: EvictionRecord) -> bool:
     return record.has_gap or record.rule == CONSOLIDATION
 
 
-def _gap_of(record: EvictionRecord, cluster: Cluster, policy: Policy) -> float | None:
+def _downtime_of(record: EvictionRecord, cluster: Cluster, policy: Policy) -> float | None:
     seen = record.verification
     timeout = wait_for_replacement(record, cluster, policy.eviction.landing_timeout)
     if seen.ready_at is not None:

@@ -16,7 +16,7 @@ _HERE = Path(__file__).parent
 _SCOPE = yaml.safe_load((_HERE / "scope.yaml").read_text())
 _EQUIVALENT = yaml.safe_load((_HERE / "equivalent.yaml").read_text())
 _RESULTS = Path("results.json")
-_GOAL = 0.95
+_LEAST_KILLED = 0.95
 _NEARBY_FACTOR = 10  # how much cheaper a test counts for mirroring the mutant's folder, and again for its file
 
 
@@ -63,7 +63,10 @@ def pytest_runtestloop(session: pytest.Session) -> None:
     finally:
         _RESULTS.write_text(json.dumps([measured, killers]))
     rate = killed / max(len(mutants), 1)
-    pytest.exit(f"{killed} of {len(mutants)} mutants died: {rate:.1%}, and the goal is {_GOAL:.0%}", int(rate < _GOAL))
+    pytest.exit(
+        f"{killed} of {len(mutants)} mutants died: {rate:.1%}, and the minimum is {_LEAST_KILLED:.0%}",
+        int(rate < _LEAST_KILLED),
+    )
 
 
 def _earlier_results(tests: list[pytest.Item]) -> tuple[dict, dict]:

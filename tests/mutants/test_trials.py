@@ -9,15 +9,15 @@ from pathlib import Path
 import pytest
 
 FILES = {
-    "rail.py": """
+    "floor.py": """
 class Floor:
     def allows(self, ready):
         return ready > 1 and bool(super())
 allows = Floor().allows
 """,
-    "test_rail.py": """
+    "test_floor.py": """
 import os
-from rail import allows
+from floor import allows
 
 def test_broken(): assert allows(0)
 def test_flaky():
@@ -33,9 +33,9 @@ from tests.mutants.patching import LoadedFunctions, Mutant
 from tests.mutants.trials import Trials
 
 def pytest_runtestloop(session):
-    trials, found = Trials(LoadedFunctions([Path("rail.py")]), limit=1), {}
+    trials, found = Trials(LoadedFunctions([Path("floor.py")]), limit=1), {}
     for body in ("return ready >= 2", "return ready >= 1", "while True: pass"):
-        mutant = Mutant("rail.py", 4, "Floor.allows", "", f"def allows(self, ready):\\n super()\\n {body}")
+        mutant = Mutant("floor.py", 4, "Floor.allows", "", f"def allows(self, ready):\\n super()\\n {body}")
         try:
             found[body] = trials.find_killer(mutant, session.items)
         except TimeoutError:
@@ -56,6 +56,6 @@ def test_broken_flaky_and_endless_tests_kill_nothing(tmp_path):
     subprocess.run([sys.executable, "-m", "pytest", "--tb=no"], cwd=tmp_path, env=env, check=True)
 
     assert json.loads((tmp_path / "found.json").read_text()) == [
-        {"return ready >= 2": None, "return ready >= 1": "test_rail.py::test_floor", "while True: pass": "timed out"},
-        {"test_rail.py::test_flaky": [], "test_rail.py::test_floor": ["rail.py:4"]},
+        {"return ready >= 2": None, "return ready >= 1": "test_floor.py::test_floor", "while True: pass": "timed out"},
+        {"test_floor.py::test_flaky": [], "test_floor.py::test_floor": ["floor.py:4"]},
     ]

@@ -1,9 +1,9 @@
-"""Checks: the checks that protect a pod, a workload, a node or the cluster from an eviction.
+"""The safety checks, which protect a pod, a workload, a node or the cluster from an eviction.
 
 Each is a function that returns a `Refusal` or None, and its docstring is its entry in docs/reference/reasons.md.
 The page shows the docstring up to the paragraph that begins "What to do:". Later paragraphs are for developers.
 
-Read `order.py` first: it lists the checks in the order in which they are checked. `two_copies.py` says whether two
+Read `order.py` first: it lists the checks in the order in which they run. `two_copies.py` says whether two
 copies of a pod are safe, and `surge_history.py` what earlier surges showed about a workload.
 
 To add a check, write its function, and give it a line with its traits and remedy in `order.py`. If it has a setting,

@@ -114,7 +114,7 @@ def check_record_keeping(candidate: Candidate, context: EvictionContext) -> Refu
     What to do: Wait for old records to expire. If this lasts, check the API server, or raise `eviction.maxRecords`.
 
     Records are kept while a limit or cool-down needs them. Records of observed pods outside the scope never block a pod
-    in scope, and no observed record blocks a real move. Clean-ups may fill at most half of the ledger.
+    in scope, and no observed record blocks a real move. Clean-ups may fill at most half of the records.
     """
     most = context.policy.eviction.max_records
     if candidate.action is Action.CLEAN_UP and (cleaned := _count_clean_ups(context)) >= most / 2:

@@ -1,6 +1,6 @@
 """Finds replacements and surges that failed, and the checks that stop evictions after them.
 
-Detection depends only on the ledger and the pods, so it survives restarts. A failed surge causes no downtime, but the
+Detection depends only on the records and the pods, so it survives restarts. A failed surge causes no downtime, but the
 next one would probably fail too, so its workload gets a cool-down.
 
 Detection takes time: two minutes for a registry outage, and `eviction.landingTimeout` for pods that run but stay
@@ -275,7 +275,7 @@ def _refusal(failed: Sequence[WorkloadRef], context: EvictionContext, *, namespa
 
 
 def may_stop_cluster(context: EvictionContext) -> bool:
-    """Return whether the ledger alone names enough workloads for `pods-not-starting` to need all pods."""
+    """Return whether the records alone name enough workloads for `pods-not-starting` to need all pods."""
     surged = context.view.records.where(_is_unstarted_surge)
     suspects = {record.workload for record in (*overdue_records(context), *surged)}
     return len(suspects) > context.policy.eviction.max_failed_workloads

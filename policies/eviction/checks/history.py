@@ -1,4 +1,4 @@
-"""Checks that check the ledger for earlier evictions: what is in flight, cool-downs, back-off and resting rules."""
+"""Checks that go by the records of earlier evictions: what is in flight, cool-downs, back-off and resting rules."""
 
 from collections.abc import Iterator, Sequence
 from itertools import takewhile

@@ -1,4 +1,4 @@
-"""The table of checks, in the order in which they are checked and with their traits, and how they differ for plans.
+"""The table of safety checks, in the order in which they run and with their traits, and how they differ for plans.
 
 The first refusal is the one reported. Broad and permanent reasons come before narrow and transient ones, so that an
 operator sees the reason that will still hold tomorrow.
@@ -87,7 +87,7 @@ class Trait(Flag):
     NOT_FOR_CLEAN_UPS = auto()  # a pod that has ended serves nobody, and no replacement has to start
     ONLY_FOR_SURGES = auto()
     ONLY_AT_START = auto()  # once a surge's replacement is Ready, the eviction costs nothing that the check protects
-    LIFTED_BY_SURGE = auto()  # it protects against a gap, which a surge does not leave
+    LIFTED_BY_SURGE = auto()  # it protects against downtime, which a surge does not leave
     EVICTION_WAITS = auto()  # an eviction that has its record is retried for `eviction.retryFor`
     SURGE_WAITS = auto()  # a surge is not undone before its deadline
     PLAN_WAITS = auto()  # a plan's step is retried for a few seconds
@@ -442,7 +442,7 @@ def first_halt(candidate: Candidate, context: EvictionContext) -> Refusal | None
 
 
 def cluster_halts(context: EvictionContext) -> Iterator[Refusal]:
-    """Check the cluster-wide checks with a dummy pod that has only a scheduler name."""
+    """Run the cluster-wide checks on a dummy pod that has only a scheduler name."""
     for scheduler in context.policy.scope.scheduler_names:
         pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)
         candidate = Candidate(pod=pod, node="", rule="", reason="", needs_extender=context.policy.needs_steering)

@@ -1,4 +1,4 @@
-"""What earlier surges have shown about a workload. It is read from the ledger, so it outlasts restarts."""
+"""What earlier surges have shown about a workload. It is read from the records, so it outlasts restarts."""
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
@@ -100,7 +100,7 @@ def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
 
 
 def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[EvictionRecord]:
-    """Yield the records that keep a workload from surging again, which outlast the ledger's usual retention."""
+    """Yield the records that keep a workload from surging again, which outlast the usual retention."""
     for failures in (_standbys(workload, view), _long_waits(workload, view)):
         if failures and view.cluster.now < failures[0].at + 2 * _STANDBY_WAITS[-1]:
             yield from failures

@@ -170,7 +170,7 @@ class Copies(Flag):
 
 
 def check_copies(candidate: Candidate, context: EvictionContext, *, waived: Copies) -> SurgeObstacle | None:
-    """Return the first reason against a second copy of a pod that the snapshot and the ledger show, or None."""
+    """Return the first reason against a second copy of a pod that the snapshot and the records show, or None."""
     workload = context.workload(candidate)
     if workload is None or _why_other_kind(candidate, context):
         return SurgeObstacle(ObstacleKind.UNSUITED, why_not_covered(candidate, context))
@@ -223,7 +223,7 @@ def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:
 
 
 def detached_labels(pod: Pod) -> Mapping[str, str]:
-    """Return the labels that a pod has while it is detached, with the marks of all fences and kinds."""
+    """Return the labels that a pod has while it is detached, with the marks of all admission policies and kinds."""
     labels = dict(pod.labels)
     template_hash = labels.pop(kind_by_hash(labels).hash_label, None)
     return labels if template_hash is None else labels | dict.fromkeys(MARKS, template_hash)

@@ -68,7 +68,7 @@ _CLAUSES: Final = ("that ", "with ", "where ", "whose ", "on which ")  # begin t
 class Destination:
     """A destination node and the headroom it would have after receiving the pod.
 
-    If the filter takes objective slack into account, `headroom` holds the node's buoyancy. It is NaN for an unmeasured
+    If the filter counts the objectives' slack, `headroom` holds the node's buoyancy. It is NaN for an unmeasured
     node, and such nodes rank last.
     """
 

@@ -62,7 +62,7 @@ class Nodes(Flag):
     UNMEASURED = auto()  # lacks the score of some other resource than its disks
     UNSETTLED = auto()  # has only just joined, or was unready within the last `minPodAge`
     CLOSED = auto()  # is being emptied by consolidation
-    RECOVERING = auto()  # has a sustained overload, or has not yet recovered from one
+    RECOVERING = auto()  # has stayed saturated, and has not recovered yet
     SICK = auto()  # has a node condition for which a rule evicts pods
     UNSIZED = auto()  # is about to receive a pod whose load is unknown
     EMPTY = auto()  # is left empty, so that the autoscaler can remove it
@@ -100,7 +100,7 @@ class Intent:
     restores: bool = False
     # Whether it waits while no node at all is measured, although the policy has signals.
     needs_signals: bool = False
-    # Whether the pod may overload a node as a last resort, if that is not saturated or hotter than the source.
+    # Whether the pod may overload a node as a last resort, if that is not saturated or busier than the source.
     may_overload: bool = False
     # Whether it leaves a node alone that has just become saturated, so as not to delay its relief.
     yields_to_relief: bool = False
@@ -116,7 +116,7 @@ _URGENT_LAST_RESORTS: Final = _USUAL_LAST_RESORTS | Nodes.FAILED_ITSELF | Nodes.
 
 # --- Single moves ---
 
-# Relieves an overloaded node.
+# Relieves a saturated node.
 LOAD: Final = Intent(for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=_USUAL_LAST_RESORTS)
 # Relieves a node that is running out of memory. The alternative is an OOM kill, so more nodes will do.
 MEMORY: Final = replace(
@@ -184,7 +184,7 @@ DRAIN: Final = Intent(
         | Copies.NO_PROBE  # a started replacement is better than none
         | Copies.BUDGET_SHORT  # a hold waits for that to pass
         | Copies.WAITED_IN_VAIN  # a head start still shortens the downtime
-        | Copies.GROWN  # a replica too many is better than a gap
+        | Copies.GROWN  # a replica too many is better than downtime
         | Copies.GATEWAY_MISSES_ONE  # it would miss the evicted pod too
         | Copies.BUSY  # a drain takes several pods of a workload at once
     ),

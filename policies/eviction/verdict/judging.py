@@ -2,7 +2,7 @@
 
 `judge` gives the verdict when a pod is chosen. `surge_or_evict.py` picks the method, and has it checked in this order:
 
-1. The safety checks (the safety checks), such as the pod's PDB and the eviction limits.
+1. The safety checks, such as the pod's PDB and the eviction limits.
 2. The destination: some node must fit the replacement, and the move there must help.
 3. The landing: kube-scheduler places the replacement, and must not be likely to pick a node where it does harm.
 

@@ -39,9 +39,9 @@ def surge_or_evict(
 
     With `asking`, a surge must also pass `context.surge_obstacle`, which is too slow to ask about every pod.
     """
-    gap_matters = candidate.action is Action.MOVE or (candidate.action is Action.RESTART and candidate.pod.ready)
+    downtime_matters = candidate.action is Action.MOVE or (candidate.action is Action.RESTART and candidate.pod.ready)
     eviction = context.policy.eviction
-    if not gap_matters or not (eviction.surge.enabled or eviction.only_safe_moves):
+    if not downtime_matters or not (eviction.surge.enabled or eviction.only_safe_moves):
         return check(candidate)
     surge_first = surge_first or eviction.only_safe_moves
     too_slow = why_surge_is_too_slow(candidate, context)

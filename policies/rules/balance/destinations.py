@@ -1,7 +1,7 @@
 """Decides where an optional move may go: one that evens out requests, or meets a soft constraint better.
 
 The aims of these moves are ranked. A move must improve its own aim, and may not worsen a higher one or break a hard
-constraint, so the moves come to an end. The ledger keeps them from reversing a move that was made for measured load.
+constraint, so the moves come to an end. The records keep them from reversing a move that was made for measured load.
 
 Unless the destination is reserved, a pod moves only if all the nodes that kube-scheduler scores best are useful. Above
 100 nodes it scores a sample, so a plain eviction also needs a 95% chance that the sample has such a node. A surge that

@@ -8,7 +8,7 @@
 5. Among the pods that would relieve the node on their own, prefer those that leave soon and are cheap to move.
 
 The result is a proposal for each node: a list of pods in the order in which to try them. `eviction/choosing.py` takes
-the first that passes the safety checks (the safety checks), so this rule may list protected pods too.
+the first that passes the safety checks, so this rule may list protected pods too.
 
 The rule looks only at headroom. It never evicts a pod because another pod on the node breaches an objective, as the
 breach may come from a bad release or a slow backend.
@@ -100,16 +100,16 @@ def propose_for(
     analysis: SignalAnalysis, wanted: Callable[[ResourceSignal], bool], *, cheapest_first: bool
 ) -> tuple[Proposal, ...]:
     """Return the proposals for the nodes whose most contended resource is `wanted`, with the largest pods first."""
-    overloaded = _overloaded_nodes(analysis, wanted)
+    saturated = _saturated_nodes(analysis, wanted)
     if not analysis.contention.remembers:
-        return tuple(_refused(analysis, node, _no_history(analysis)) for node in overloaded)
-    if not overloaded:
+        return tuple(_refused(analysis, node, _no_history(analysis)) for node in saturated)
+    if not saturated:
         return ()
     if (refusal := _check_coverage(analysis)) is not None:
-        return tuple(_refused(analysis, node, refusal) for node in overloaded)
+        return tuple(_refused(analysis, node, refusal) for node in saturated)
     slack = slack_by_pod(analysis.objectives)
     proposals: list[Proposal] = []
-    for node, resource in overloaded.items():
+    for node, resource in saturated.items():
         trouble = _Trouble(node, resource, describe_lasting_overload(analysis, node, resource))
         proposal = _propose_for_node(analysis, trouble, slack, cheapest_first=cheapest_first)
         proposals.extend(without_slow_followers(analysis, proposal, resource))
@@ -134,11 +134,11 @@ def blind_spot(analysis: SignalAnalysis, *, ignoring: Container[str] = ()) -> Re
     return _check_coverage(analysis, ignoring) if analysis.contention.remembers else _no_history(analysis)
 
 
-def _overloaded_nodes(analysis: SignalAnalysis, wanted: Callable[[ResourceSignal], bool]) -> dict[str, str]:
-    """Return the most contended resource of each overloaded node, sorted by node name."""
+def _saturated_nodes(analysis: SignalAnalysis, wanted: Callable[[ResourceSignal], bool]) -> dict[str, str]:
+    """Return the most contended resource of each saturated node, sorted by node name."""
     contention = analysis.contention
     signals = analysis.policy.signals.resources
-    # With too little history, no overload is known to have lasted. We then take the nodes that are overloaded right
+    # With too little history, no overload is known to have lasted. We then take the nodes that are saturated right
     # now, so that each of them gets a refusal that says why nothing happens.
     nodes = contention.saturated if contention.remembers else contention.saturated_now
     has_own_rule = MEMORY if memory_rules(analysis.policy) else None
@@ -193,7 +193,7 @@ def _propose_for_node(
 
 
 def _check_node(analysis: SignalAnalysis, trouble: _Trouble, measured: Sequence[Pod]) -> Refusal | None:
-    """Return the first reason to evict nothing from an overloaded node."""
+    """Return the first reason to evict nothing from a saturated node."""
     node = trouble.node
     resource = trouble.resource
     return (
@@ -253,7 +253,7 @@ def _soonest_first(
 def without_slow_followers(analysis: SignalAnalysis, proposal: Proposal, resource: str) -> Iterator[Proposal]:
     """Hold back the pods with a long grace period while a pod that was evicted from the node is still running.
 
-    That pod keeps the node overloaded until it ends. Every cycle would otherwise evict one more slow pod, and none of
+    That pod keeps the node saturated until it ends. Every cycle would otherwise evict one more slow pod, and none of
     these evictions would bring relief any sooner.
     """
     record = analysis.evictions.terminating.get(proposal.node or "")
@@ -376,7 +376,7 @@ def _check_fresh_sample(analysis: SignalAnalysis, node: str, resource: str) -> R
 
 
 def _check_throttling(analysis: SignalAnalysis, node: str) -> Refusal | None:
-    """Refuse if the node may only look overloaded because its pods run into their own CPU limits.
+    """Refuse if the node may only look saturated because its pods run into their own CPU limits.
 
     The kernel counts throttled time as pressure, but such a pod would be throttled on any other node too.
     """

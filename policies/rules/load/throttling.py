@@ -69,9 +69,9 @@ def newest_cores(analysis: SignalAnalysis, pod: Pod) -> float:
 
 
 def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
-    """Say whose CPU limit may be why a node seems overloaded, and what to do; None if limits explain too little."""
+    """Say whose CPU limit may be why a node seems saturated, and what to do; None if limits explain too little."""
     suspects = [pod for pod in analysis.bound_pods.on(node) if lowest_cpu_limit(pod)]
-    if not suspects or _stays_overloaded(analysis, node, suspects):
+    if not suspects or _stays_saturated(analysis, node, suspects):
         return None
     pod = max(suspects, key=lambda pod: (_throttled_share(analysis, pod), str(pod)))
     if (unknown := describe_unknown_use(analysis, pod)) is not None and not _own_pressure(analysis, pod):
@@ -86,8 +86,8 @@ def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
     return f"{use}, which the kernel reports as pressure; {remedy}"
 
 
-def _stays_overloaded(analysis: SignalAnalysis, node: str, suspects: Collection[Pod]) -> bool:
-    """Return whether a node is overloaded without the suspects' waits, now and on average over the debounce.
+def _stays_saturated(analysis: SignalAnalysis, node: str, suspects: Collection[Pod]) -> bool:
+    """Return whether a node is saturated without the suspects' waits, now and on average over the debounce.
 
     The kernel's pressure is a mean over the CPUs, weighted by their busy time. So one CPU adds about 1 / busy cores,
     and a pod, however many threads it has, no more than its own pressure.

@@ -1,6 +1,6 @@
 """The rules for services with an objective: what they tolerate, why they miss it, and which move would help.
 
-Read `missed_objectives.py` first: it is the rule `objectives`. `soft_slo.py` is the rule for soft objectives. See
+Read `missed_objectives.py` first: it is the rule `objectives`. `soft_slo.py` is the rule `soft-slo`. See
 docs/design/load.md.
 
 * `learning.py` learns how much load each service tolerates, and `gain.py` weighs a move by that.

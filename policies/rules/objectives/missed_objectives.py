@@ -1,7 +1,7 @@
 """The rule `objectives`: where load makes a pod miss its objective, move that pod or a neighbour.
 
 The rule finds the misses that a move can cure. Which pod goes, and where, is left to the candidates' `CureGain`.
-`soft_slo.py` says how the soft objective rule differs from this one.
+`soft_slo.py` says how the rule `soft-slo` differs from this one.
 """
 
 from collections.abc import Iterator, Mapping, Sequence

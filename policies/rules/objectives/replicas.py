@@ -26,7 +26,7 @@ _CLEARLY_SLOWER: Final = math.log(1.5)
 _FAR_SLOWER: Final = math.log(2.0)
 _SAME_AGE: Final = 30.0  # seconds
 _KNOWN_BEYOND: Final = 0.15  # of use; further above its samples, a curve may have a knee
-_SATURATED: Final = 0.85  # from here on, use says little about how long tasks wait
+_NEARLY_FULL: Final = 0.85  # from here on, use says little about how long tasks wait
 _MET_BY: Final = 0.5  # the slack that stands for a met `atLeast`: availability is always close to its objective
 
 
@@ -233,7 +233,7 @@ def _why_not_load(
     """`is_sound` says that a sibling of the same release is well, which rules out a bad one."""
     faster = replica.latency - _CLEARLY_SLOWER
     quiet = replica.use < SHARED_UP_TO
-    if replica.use < _SATURATED:
+    if replica.use < _NEARLY_FULL:
         for sibling in well:
             if sibling.use >= replica.use - MARGIN and sibling.latency < faster:
                 return f"{sibling.pod} is well on a node at {sibling.use:.0%} CPU"

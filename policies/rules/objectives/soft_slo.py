@@ -1,4 +1,4 @@
-"""The soft objective rule: move a pod that keeps breaching its objective, if its node could be the cause.
+"""The rule `soft-slo`: move a pod that keeps breaching its objective, if its node could be the cause.
 
 For each objective and each workload that breaches it:
 

@@ -10,5 +10,5 @@
   records: [{pod: old, node: n2, ago: 700, landing: Moved, replacement: web-0, landedOn: n1, readyAgo: 600}]
 - name: another replica came by a move
   records: [{pod: old, node: n2, ago: 120, landing: Moved, replacement: web-1, landedOn: n2, readyAgo: 100}]
-- name: a ledger that runs in a circle is read to its end
+- name: records that run in a circle are read to their end
   records: [{pod: web-0, node: n2, ago: 50000, landing: Moved, replacement: web-0, landedOn: n1}]

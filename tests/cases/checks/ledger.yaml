@@ -1,4 +1,4 @@
-- name: the ledger is full
+- name: there are too many records
   policy: {maxRecords: 2}
   records: [{pod: a, ago: 90000, state: Refused}, {pod: b, ago: 50}]
   refused: 2 records, eviction.maxRecords allows 2

@@ -14,5 +14,5 @@
   pod: {owner: {kind: StatefulSet, name: web}, labels: {app: web, controller-revision-hash: web-2}}
   workload: {kind: StatefulSet, updateRevision: web-2}
 - name: a Deployment's revisions are the rollout's business
-- name: an unknown workload (another rail refuses it)
+- name: an unknown workload (another check refuses it)
   unread: true

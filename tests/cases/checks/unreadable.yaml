@@ -2,7 +2,7 @@
   unreadable: {poddisruptionbudgets: 403 Forbidden}
   refused: "poddisruptionbudgets could not be read: 403 Forbidden"
   scope: cluster
-- name: the ledger could not be listed
+- name: the records could not be listed
   unreadable: {evictionrecords: timed out}
   refused: evictionrecords could not be read
   scope: cluster
@@ -21,7 +21,7 @@
   refused: persistentvolumes could not be read
 - name: volumes could not be listed, but the pod has no claim
   unreadable: {persistentvolumes: 403 Forbidden}
-- name: a bare pod needs no controllers (another rail refuses it)
+- name: a bare pod needs no controllers (another check refuses it)
   pod: {owner: null}
   unreadable: {deployments: 403 Forbidden}
 - name: CSINodes could not be listed and the pod has a claim

@@ -29,7 +29,7 @@
   nodes: [{name: n1, annotations: {descheduler.alpha.kubernetes.io/evict: "false"}}]
 - name: annotations that nobody knows
   pod: {annotations: {example.com/owner: shop}}
-- name: neither workload nor node is known (other rails refuse)
+- name: neither workload nor node is known (other checks refuse)
   unknown: true
   nodes: []
 - name: Karpenter's annotation before 0.32

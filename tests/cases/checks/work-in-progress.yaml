@@ -17,7 +17,7 @@
 - {<<: *busy, name: for crashing, candidate: {rule: tooManyRestarts, action: restart}, refused: null}
 - {<<: *busy, name: before it has started, pod: {<<: *agent, phase: Pending}, refused: null}
 - {<<: *busy, name: a web pod, pod: {workSign: ""}, refused: null}
-- {<<: *busy, name: a Job's own rail decides, pod: {<<: *agent, owner: {kind: Job, name: web}}, refused: null}
+- {<<: *busy, name: a Job's own check decides, pod: {<<: *agent, owner: {kind: Job, name: web}}, refused: null}
 
 # Opting in.
 - {<<: *busy, name: it opts in, workload: &willing {annotations: {bayplan.dev/move-for-load: "true"}}, refused: null}

@@ -61,7 +61,7 @@ def _running(draw: st.DrawFn, at: int) -> Pod:
 
 
 def records() -> st.SearchStrategy[tuple[EvictionRecord, ...]]:
-    """Ledgers of what may have happened to the same workloads."""
+    """Records of what may have happened to the same workloads."""
     one = st.builds(
         lambda pod, ago, node, state, landing, workload: make_record(
             pod, ago=ago, node=node, state=state, landing=landing, workload=workload, destination="n2"

@@ -25,7 +25,7 @@ _MOST_CYCLES = 60
 
 
 class Settling:
-    """A cluster, its ledger and the cycles so far. With `steered`, a replacement lands on its destination."""
+    """A cluster, its records and the cycles so far. With `steered`, a replacement lands on its destination."""
 
     def __init__(self, nodes, pods, rules, *, steered=True, records=(), standings=None, **sections):
         eviction = {"limits": [], "victimsPerNode": 9, "minReadyReplicas": 0, "maxUnusableNodes": 1.0}

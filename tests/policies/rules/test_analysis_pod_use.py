@@ -41,9 +41,9 @@ def test_the_contested_resource_of_a_saturated_node_is_asked_for(cpu: float, llc
 )
 def test_only_what_is_measured_is_asked_for(signals: Signals, wanted: set[str]) -> None:
     policy = make_policy("cpu").model_copy(update={"signals": signals})
-    hot = {"cpu": {"n1": steady(1.2), "n2": steady(0.2)}}
+    saturated = {"cpu": {"n1": steady(1.2), "n2": steady(0.2)}}
 
-    assert analysis.resources_to_query(Given(policy=policy, scores=hot, pods=PODS).world()) == wanted
+    assert analysis.resources_to_query(Given(policy=policy, scores=saturated, pods=PODS).world()) == wanted
 
 
 def test_so_is_the_one_of_a_node_on_which_somebody_breaches() -> None:

@@ -22,7 +22,7 @@ from tests.policies.situations import make_record
 
 ENDED, OVERLOAD = Figure.OVERLOADS_ENDED, Figure.OVERLOAD_SECONDS
 RESTORED, MISSED = Figure.OBJECTIVES_RESTORED, Figure.OBJECTIVE_SECONDS
-HOT = {"before": {"headroom": -0.1}, "evidence": {"node.cpu": 0.95, "pod.cpu": 0.3}}
+OFF_OVERLOADED_NODE = {"before": {"headroom": -0.1}, "evidence": {"node.cpu": 0.95, "pod.cpu": 0.3}}
 
 
 class _Meter:
@@ -36,12 +36,14 @@ class _Meter:
     def move(self, name="a", *, to="n2", uses=0.3, old=None, **changes):
         self.pods[name], self.measured[f"uid-{name}"] = make_pod(name, node=to, cpu=1000), uses
         landed = {"landing": Landing.MOVED, "replacement": name, "landed_on": to, "benefit": Benefit()}
-        self.records.append(make_record(old or f"old-{name}", at=self.now, **(HOT | landed | changes)))
+        self.records.append(make_record(old or f"old-{name}", at=self.now, **(OFF_OVERLOADED_NODE | landed | changes)))
         return self
 
     def observe(self, name="a", *, to="n2"):
         self.pods[name], self.loads["n1"] = make_pod(name), 0.95
-        self.records.append(make_record(name, at=self.now, state=RecordState.OBSERVED, destination=to, **HOT))
+        self.records.append(
+            make_record(name, at=self.now, state=RecordState.OBSERVED, destination=to, **OFF_OVERLOADED_NODE)
+        )
         return self
 
     def sample(self, after=60, cordoned=(), **loads):

@@ -56,7 +56,7 @@ def test_plans_that_are_observed_for_the_same_pods_count_once():
 
 
 @pytest.mark.parametrize(("took", "expected"), [(40, {"gapSeconds": 40}), (None, {}), (2900, {})])
-def test_the_gap_of_a_pod_that_returned_ends_when_it_first_is_ready(took, expected):
+def test_the_downtime_of_a_pod_that_returned_ends_when_it_first_is_ready(took, expected):
     seen = Verification(landing=Landing.RETURNED, replacement_uid="uid-new")
     record = make_record(at=NOW - 3000, verification=seen).noting(has_gap=True)
     new = make_pod("new", ready=bool(took), ready_since=took and record.at + took)

@@ -120,7 +120,7 @@ def test_stop_that_is_no_check_is_reported_as_stopped():
         "paused": ({"eviction": {"paused": True}}, "eviction.paused is set"),
         "observing": ({"policy": {"enforce": []}}, "enforce is empty"),
         "outage": (lasting("unusable-nodes"), "unusable-nodes: why"),
-        "full ledger": (lasting("ledger"), None),
+        "too many records": (lasting("ledger"), None),
     }
 )
 def test_halt(given, expected):

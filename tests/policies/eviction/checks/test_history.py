@@ -41,7 +41,7 @@ def test_fc_003_at_most_ten_evictions_in_a_day_at_growing_distances(restart_at: 
 
     for second in range(0, 24 * 3600, 60):
         at = NOW + second
-        if second == restart_at:  # what is left over a restart is the ledger alone
+        if second == restart_at:  # only the records outlast a restart
             records = [replace(record, writer="the process before") for record in records]
         if check_cool_down(make_candidate(), _situation(records, at=at)) is None:
             records.append(make_record(f"web-{second}", at=at, landing=Landing.RETURNED, landed_on="n1"))

@@ -178,7 +178,7 @@ def test_fc_031_six_in_ten_minutes_whatever_the_interval_and_over_a_restart(inte
 
     for second in range(0, 3600, interval):
         at = NOW + second
-        if restart and len(records) == 4:  # what is left over a restart is the ledger alone
+        if restart and len(records) == 4:  # only the records outlast a restart
             records = [replace(record, writer="the process before") for record in records]
         candidate = _candidate("web", "default", f"n{second}")
         if check_limits(candidate, _situation(at=at, caps=(cap,), records=tuple(records))) is None:

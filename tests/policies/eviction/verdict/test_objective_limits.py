@@ -18,18 +18,18 @@ from tests.policies.situations import make_standings
 NODES = {"a": "n1", "b": "n1", "x": "n2", "y": "n2", "far": "n3"}
 OTHERS = {name: make_pod(name, workload=name, node=node) for name, node in NODES.items()}
 OWN, RESIDENT = ["busier than this service tolerates"], ["with a service that would not tolerate the load"]
-HOT = {"n1": 3.6}
+BUSY_SOURCE = {"n1": 3.6}
 OWN_CURE = {"evidence": as_evidence(for_services={"web": 1.0})}
 NEIGHBOURS_CURE = {"evidence": as_evidence(for_services={"a": 1.0}, sufferers={"uid-a": 1.0})}
-WEIGHED = HOT | {"policy": {"rules": {"objectives": {}}}, "gain": ForecastGain()}
+WEIGHED = BUSY_SOURCE | {"policy": {"rules": {"objectives": {}}}, "gain": ForecastGain()}
 TWO_FOR_ONE = {"a": 0.8, "b": 0.8, "x": 0.7}
 
 CLOSED = {
     "within its limit": ({"web": 0.83}, {}, []),
     "within the margin of it": ({"web": 0.81}, {}, OWN),
-    "no worse off than now": ({"web": 0.7}, HOT, []),
-    "which is no cure": ({"web": 0.7}, HOT | OWN_CURE, OWN),
-    "but will do for a neighbour": ({"web": 0.7}, HOT | NEIGHBOURS_CURE, []),
+    "no worse off than now": ({"web": 0.7}, BUSY_SOURCE, []),
+    "which is no cure": ({"web": 0.7}, BUSY_SOURCE | OWN_CURE, OWN),
+    "but will do for a neighbour": ({"web": 0.7}, BUSY_SOURCE | NEIGHBOURS_CURE, []),
     "within a resident's limit": ({"x": 0.83, "far": 0.5}, {}, []),
     "within the margin of that": ({"x": 0.81}, {}, RESIDENT),
     "a negligible pod": ({"x": 0.6}, {"cpu": 0.005}, []),

@@ -124,7 +124,7 @@ def test_a_lasting_obstacle_is_named_without_candidates(given, words):
     {
         "a young node": ({"second": {"ready_since": NOW - 60}}, "Ready for less than"),
         "a limit of 0": ({"eviction": {"limits": [{"scope": "node", "max": 0, "window": "1m"}]}}, "no evictions"),
-        "a full ledger": ({"eviction": {"maxRecords": 2}, "records": [make_record("x", workload="a")]}, "half of"),
+        "too many records": ({"eviction": {"maxRecords": 2}, "records": [make_record("x", workload="a")]}, "half of"),
         "kept room": ({"second": sized(16), "plan": {"keepRoom": [{"requests": {"cpu": "16"}}]}}, "room is kept"),
     },
 )

@@ -212,7 +212,7 @@ def test_pod_that_came_for_load_stays_and_another_goes():
 
 
 @pytest.mark.parametrize(("load", "expected"), [(0.5, "a"), (0.85, ""), (None, "")])
-def test_with_signals_the_destination_is_measured_and_stays_uncongested(load, expected):
+def test_with_signals_the_destination_is_measured_and_is_not_overloaded(load, expected):
     standings = {} if load is None else {"spare": make_standing("spare", 4 * load)}
     signals = {"resources": {"cpu": CPU}}
 

@@ -83,7 +83,7 @@ class Repair:
 
 
 def repair(some_nodes, some_pods, policy=None, *, land=lambda victim, _cluster: victim.destination, **context):
-    """Run cycles without a ledger, so that no cool-down can hide a loop. `land` plays kube-scheduler."""
+    """Run cycles without records, so that no cool-down can hide a loop. `land` plays kube-scheduler."""
     done, policy = Repair(make_cluster(some_nodes, some_pods)), policy or policy_with()
     for _ in range(100):
         outcomes = decide(done.cluster, policy, **context)
