@@ -6,8 +6,8 @@ from typing import Any, Final
 
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
+from policies.model.rules.load import SOFT_SLO
 from policies.model.rules.objectives import ObjectivesRule
-from policies.rules.objectives import soft_slo
 from policies.rules.registry import Rule, rules_for
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action
@@ -173,7 +173,7 @@ def _at_admission(policy: Policy) -> dict[str, Any]:
 
 def _has_signals(rule: Rule, policy: Policy) -> bool:
     """Return whether the policy measures what a rule goes by. The built-in rules are enabled even if it does not."""
-    if rule.name == soft_slo.NAME:
+    if rule.name == SOFT_SLO:
         return policy.has_objectives
     if isinstance(rule.settings, ObjectivesRule) and not policy.has_objectives:
         return False

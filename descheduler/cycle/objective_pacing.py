@@ -9,9 +9,9 @@ from typing import Final
 from descheduler.cycle.objective_learning import is_look_due
 from descheduler.cycle.state import CycleState
 from policies.model.loading import LoadedPolicy
+from policies.model.rules.load import SOFT_SLO
 from policies.model.rules.objectives import ObjectivesRule
 from policies.rules.analysis import SignalAnalysis
-from policies.rules.objectives import soft_slo
 from policies.rules.objectives.recent_latency import settled_misses
 from policies.values.evictions import Outcome
 
@@ -53,7 +53,7 @@ class ObjectiveSearchPace:
         if seen is not None and not (seen.examines_unlisted_misses if state.for_unlisted else seen.examines_misses):
             return outcomes + self._refused
         rules = {
-            soft_slo.NAME,
+            SOFT_SLO,
             *(name for name, settings in state.policy.rules.items() if isinstance(settings, ObjectivesRule)),
         }
         own = (outcome for outcome in outcomes if outcome.proposal.rule in rules)

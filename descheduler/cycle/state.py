@@ -40,6 +40,7 @@ from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.model.objectives import AVERAGED_OVER, RANGES
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.load import BUOYANCY
 from policies.model.rules.memory import MemoryRule
 from policies.objectives import evaluation
 from policies.objectives.evaluation import LiveBoundPods
@@ -412,7 +413,7 @@ def propose_for_unlisted(state: CycleState, rules: Iterable[Rule], *, context: E
 def rules_for_nodes(policy: Policy) -> list[Rule]:
     """Return the rules that relieve overloaded nodes."""
     kinds = MemoryRule, ExpectedOverloadRule
-    return [rule for rule in rules_for(policy) if rule.name == saturated_nodes.NAME or isinstance(rule.settings, kinds)]
+    return [rule for rule in rules_for(policy) if rule.name == BUOYANCY or isinstance(rule.settings, kinds)]
 
 
 def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outcome]:

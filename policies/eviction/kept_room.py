@@ -37,7 +37,7 @@ def scheduler_node_terms(policy: Policy) -> tuple[NodeSelectorTerm, ...] | None:
     return None if None in terms_of_schedulers else tuple(term for terms in terms_of_schedulers for term in terms or ())
 
 
-def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None = None) -> Placeholder:
+def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None) -> Placeholder:
     """Build the pod for a `keepRoom` entry, with the tolerations that ExtendedResourceToleration would add."""
     tolerations = [
         Toleration(toleration.key, toleration.operator, toleration.value, toleration.effect)

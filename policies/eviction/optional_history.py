@@ -40,7 +40,7 @@ def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iter
     if packed := packed_nodes(context):
         emptied = view.memo((_consolidated, context.observing), lambda: _consolidated(context) & packed)
         yield "that consolidation took pods off", emptied
-    earlier = [*moves_that_led_to(candidate, context)]
+    earlier = moves_that_led_to(candidate.pod, context)
     if any(_made_room(record, context) for record in earlier):
         yield "that would undo the move that brought the pod here", context.cluster.nodes
     yield "that the pod was moved off before", {record.node for record in earlier if _bars_return(record, context)}

@@ -78,6 +78,11 @@ def extra_wait(start_seconds: float | None, timeout: float) -> float:
     return start_seconds if start_seconds is not None and start_seconds > timeout / 2 else 0.0
 
 
+def arrived_at(pod: Pod) -> float:
+    """Return when a pod was bound, or its creation time if unbound. Binding can come hours after creation."""
+    return max(pod.created_at, pod.bound_at or 0.0)
+
+
 def is_on_its_way(pod: Pod | None, *, now: float, timeout: float) -> bool:
     """Return whether a pod runs its containers or its init containers, and none of them has failed."""
     if pod is None or pod.node is None or pod.terminating or pod.ended:
@@ -131,7 +136,7 @@ def wait_for_replacement(record: EvictionRecord, cluster: Cluster, timeout: floa
     return wait_for(replacement, start_seconds, now=cluster.now, timeout=timeout)
 
 
-def wait_for_new_pod(pod: Pod, siblings: Iterable[Pod] = (), *, now: float, timeout: float) -> float:
+def wait_for_new_pod(pod: Pod, siblings: Iterable[Pod], *, now: float, timeout: float) -> float:
     """Return how many seconds a new pod gets to become Ready, going by its probes and its workload's other pods."""
     return wait_for(pod, time_to_start(pod, siblings), now=now, timeout=timeout)
 

@@ -50,7 +50,7 @@ def must_keep_spread(candidate: Candidate, known: Tolerances) -> bool:
     return use <= observed_limit(known.services.get(service_of(candidate.pod, known))) + MARGIN
 
 
-def rate_move(net_gain: float, spread: ReplicaSpread, row: int, *, is_proven: bool = True) -> tuple[bool, float]:
+def rate_move(net_gain: float, spread: ReplicaSpread, row: int, *, is_proven: bool) -> tuple[bool, float]:
     """Return a key by which to compare the moves that pay, the best highest. `row` is the destination's.
 
     A move that leaves a workload on one node or in one zone comes after all others, whatever it gains.

@@ -71,7 +71,7 @@ def _lasts_at(seen: SignalAnalysis, replica: Replica) -> float:
     """Return when a miss will have lasted long enough for a move, if its newest value stays. Otherwise return now."""
     objective = replica.objective
     samples = objective.samples
-    if replica.lasting or samples is None:
+    if replica.lasting:
         return seen.cluster.now
     row = next(row for row, subject in enumerate(objective.subjects) if replica.pod in subject.pods)
     limit = soft_limit(objective.slo, consecutive=seen.policy.eviction.consecutive)

@@ -5,15 +5,15 @@ from collections.abc import Container
 from typing import Final
 
 from policies.model.policy import Policy
+from policies.model.rules.load import SOFT_SLO
 from policies.model.rules.objectives import ObjectivesRule
-from policies.rules.objectives import soft_slo
 
 _NAMES: Final = re.compile(r"[-\w]+/[-\w]+(?:\.[-\w]+)*")
 
 
 def objective_rules(policy: Policy) -> set[str]:
     """Return the names of the rules that move pods for objectives."""
-    return {soft_slo.NAME, *(name for name, rule in policy.rules.items() if isinstance(rule, ObjectivesRule))}
+    return {SOFT_SLO, *(name for name, rule in policy.rules.items() if isinstance(rule, ObjectivesRule))}
 
 
 def service_in(services: Container[str], *texts: str) -> str:

@@ -15,7 +15,7 @@ from pydantic.alias_generators import to_snake
 
 from policies.eviction.checks.failed_starts import check_failed_replacement
 from policies.eviction.checks.limits import evictions_in_window, kept_places, sized_limit
-from policies.eviction.checks.pod import VETO_KEYS, check_vetoes
+from policies.eviction.checks.pod import check_vetoes
 from policies.eviction.checks.storage import kept_volumes
 from policies.eviction.remedies import with_namespaces_opted_in
 from policies.explain.evaluation import (
@@ -28,7 +28,7 @@ from policies.explain.evaluation import (
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.rules.registry import rules_for
-from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES, Pod, volume_names
+from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES, VETOES, Pod, volume_names
 from policies.values.signals import Grid
 from policies.values.surges import SURGE
 
@@ -240,7 +240,7 @@ def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
         (name, where, store, key)
         for where, store, key in places
         if (holder := getattr(case.context.cluster, store).get(key)) is not None
-        for name in VETO_KEYS
+        for name in VETOES
         if name in holder.annotations
     ]
 

@@ -120,8 +120,8 @@ class Objective:
     verdicts: SoftLimitResults
     verified: bool
     remembers: bool
+    samples: IndicatorSamples
     latency: LatencyObjective | None = None
-    samples: IndicatorSamples | None = None
     bounds: Mapping[str, Sequence[float]] = field(default_factory=dict)  # of each pod's buckets, in seconds
 
     @property
@@ -180,8 +180,6 @@ class Objective:
 
     def slack_history(self, index: int) -> tuple[Floats, Floats]:
         """Return the times and slacks of one subject's usable samples. The past is read only for those that miss."""
-        if self.samples is None:
-            return np.zeros(0), np.zeros(0)
         slacks = slacks_of(self.samples.values[index], soft_limit(self.slo, consecutive=1))
         usable = np.isfinite(slacks) & (self.samples.times >= self.samples.since[index])
         return self.samples.times[usable], slacks[usable]
@@ -202,7 +200,7 @@ def evaluate_objectives(
     *,
     policy: Policy,
     evictions: PastEvictions,
-    workload_objectives: WorkloadObjectives | None = None,
+    workload_objectives: WorkloadObjectives,
 ) -> tuple[Objective, ...]:
     """Evaluate the policy's `slos`, and then the objectives in one line, against the history."""
     found = []
@@ -210,7 +208,7 @@ def evaluate_objectives(
         measured = _workloads if slo.per == "workload" else _pods
         subjects = tuple(measured(_grid(slo, history), bound_pods, reached=slo_matcher(slo, policy)))
         found.append(_objective(slo, subjects, history, policy=policy, evictions=evictions))
-    for latency, some in sorted(_subjects_by_objective(workload_objectives or {}, history, bound_pods).items()):
+    for latency, some in sorted(_subjects_by_objective(workload_objectives, history, bound_pods).items()):
         objective = _objective(_as_slo(latency), tuple(some), history, policy=policy, evictions=evictions)
         found.append(replace(objective, latency=latency, bounds=history.latency_bounds if latency.percentile else {}))
     return tuple(found)

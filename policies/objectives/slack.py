@@ -28,28 +28,6 @@ from policies.model.signals import samples_wanted
 from policies.values.signals import Floats
 
 
-def slack_at_most(measured: Floats, objective: float) -> Floats:
-    """Return the slack for an indicator where lower is better: `(objective - measured) / objective`, at most 1."""
-    return _slack(measured, objective, sign=-1.0)
-
-
-def slack_at_least(measured: Floats, objective: float) -> Floats:
-    """Return the slack for an indicator where higher is better: `(measured - objective) / objective`, at most 1."""
-    return _slack(measured, objective, sign=1.0)
-
-
-def _slack(measured: Floats, objective: float, *, sign: float) -> Floats:
-    """Return the slack, capped at 1. A result that is not finite becomes NaN, meaning no sample.
-
-    If the objective is not a positive number, every result is NaN.
-    """
-    if not (math.isfinite(objective) and objective > 0):
-        return np.full(np.shape(measured), np.nan)
-    with np.errstate(over="ignore"):  # enormous values may overflow to infinity, which the next line blanks
-        slack = sign * (measured - objective) / objective
-    return np.where(np.isfinite(slack), np.minimum(1.0, slack), np.nan)
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SoftLimit:
     """An objective that is evaluated on a moving average of its slack.
@@ -95,9 +73,17 @@ class SoftLimitResults:
 
 
 def slacks_of(values: Floats, limit: SoftLimit) -> Floats:
-    """Return the slack of every sample."""
-    slack = slack_at_least if limit.more_is_better else slack_at_most
-    return slack(values, limit.objective)
+    """Return the slack of every sample, capped at 1. A result that is not finite becomes NaN, meaning no sample.
+
+    If the objective is not a positive number, every result is NaN.
+    """
+    objective = limit.objective
+    if not (math.isfinite(objective) and objective > 0):
+        return np.full(np.shape(values), np.nan)
+    sign = 1.0 if limit.more_is_better else -1.0
+    with np.errstate(over="ignore"):  # enormous values may overflow to infinity, which the next line blanks
+        slack = sign * (values - objective) / objective
+    return np.where(np.isfinite(slack), np.minimum(1.0, slack), np.nan)
 
 
 def evaluate_soft_limit(samples: IndicatorSamples, limit: SoftLimit) -> SoftLimitResults:

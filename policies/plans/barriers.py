@@ -19,7 +19,7 @@ from policies.eviction.checks.checkpoints import (
     moves_with_siblings,
     with_willing_jobs,
 )
-from policies.eviction.checks.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
+from policies.eviction.checks.limits import allowances, evictions_in_window, exempt_from_pdb
 from policies.eviction.checks.order import longest_grace, under_plan
 from policies.eviction.context import EvictionContext
 from policies.model.eviction import Eviction, Limit, tightened
@@ -222,7 +222,7 @@ class _BarrierFinder:
         drawn = Counter(
             (str(pdb), pdb.disruptions_allowed or 0)
             for victim in self.victims
-            for pdb in budgets_of(victim.pod, self.context)
+            for pdb in self.context.view.pdbs_of(victim.pod)
             if not (victim.surge or exempt_from_pdb(victim.pod, pdb))
         )
         for (name, allowed), count in sorted(drawn.items()):

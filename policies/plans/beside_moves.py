@@ -8,7 +8,7 @@ from policies.eviction.checks.limits import LIMITS
 from policies.eviction.checks.order import Trait, checks_with
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.verdict.destinations import destinations
+from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.judging import judge
 from policies.plans.active_plan import PlanInForce
 from policies.plans.pod_view import barred_by_anti_affinity
@@ -97,7 +97,7 @@ class PlanClaims:
                     return candidate
                 behind = refusal.check in checks_with(Trait.BEHIND_A_SURGE) and context.ref(candidate) in surging
                 waits = behind and candidate.pod.detached is None and candidate.pod.ready
-                if waits and destinations(candidate, context, standings=standings, recovering=recovering).ranked:
+                if waits and search_destinations(candidate, forecast_cluster(context, standings, recovering)).ranked:
                     return candidate
         return None
 

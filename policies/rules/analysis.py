@@ -42,7 +42,7 @@ from policies.model.signals import ResourceSignal, Signals
 from policies.objectives.evaluation import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.objectives.latency_objectives import WorkloadObjectives, find_objectives
 from policies.scope import left_out_nodes, nodes_with_series
-from policies.values.cluster import Cluster, has_latency_annotation
+from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, as_evidence
 from policies.values.pods import Pod, lowest_cpu_limit
 from policies.values.resources import CPU, MEMORY
@@ -115,9 +115,7 @@ def analyse_signals(
     evictions = read_records(records, cluster, policy=policy)
     saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
-    workload_objectives = (
-        find_objectives(cluster, policy) if policy.objectives.latency or has_latency_annotation(cluster) else {}
-    )
+    workload_objectives = find_objectives(cluster, policy)
     return SignalAnalysis(
         cluster=cluster,
         policy=policy,
@@ -360,15 +358,15 @@ def past_memory_failure(analysis: SignalAnalysis, past: Traces | None) -> str | 
     return None
 
 
-def check_memory_known(analysis: SignalAnalysis, sources: Iterable[str] | None = None) -> Refusal | None:
+def check_memory_known(analysis: SignalAnalysis, sources: Iterable[str]) -> Refusal | None:
     """Refuse a move for load while pods' sizes cannot be read, as its destination could run out of memory.
 
-    `sources` are the nodes that a pod would leave; by default, any node.
+    `sources` are the nodes that a pod would leave.
     """
     if (failure := analysis.pod_memory_failure) is not None:
         return Refusal(_UNKNOWN_MEMORY, f"the memory of pods could not be read: {failure}", Scope.CLUSTER)
     failure = analysis.past_memory_failure
-    if failure is not None and (sources is None or not memory_sources(analysis).isdisjoint(sources)):
+    if failure is not None and not memory_sources(analysis).isdisjoint(sources):
         return Refusal(_UNKNOWN_MEMORY, f"the memory of pods could not be read: {failure}", Scope.NODE)
     return None
 

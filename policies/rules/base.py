@@ -80,12 +80,10 @@ class RuleInput:
         excluded = CompiledRuleScope.of(settings.scope, context.view).excluded_by(pod)
         return None if excluded is None else f"out of the rule's scope (scope.{excluded})"
 
-    def candidate(self, pod: Pod, reason: str, *, gain: Gain | None = None, **evidence: float) -> Candidate:
+    def candidate(self, pod: Pod, reason: str, *, gain: Gain | None = None) -> Candidate:
         """Return a candidate for a bound pod. `gain` takes the place of the rule's own for this pod."""
         workload = self.cluster.workload_of.get(pod.uid)
-        return Candidate(
-            pod=pod, node=pod.node or "", rule=self.rule, reason=reason, workload=workload, evidence=evidence, gain=gain
-        )
+        return Candidate(pod=pod, node=pod.node or "", rule=self.rule, reason=reason, workload=workload, gain=gain)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

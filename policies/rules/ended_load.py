@@ -18,9 +18,8 @@ from policies.buoyancy.contention import evaluations_over, without_departed
 from policies.buoyancy.saturation import below, compute_saturation
 from policies.model.policy import Policy
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.load import BUOYANCY, SOFT_SLO
 from policies.rules.analysis import SignalAnalysis, arithmetic
-from policies.rules.load import saturated_nodes
-from policies.rules.objectives import soft_slo
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_share
 from policies.values.resources import CPU
@@ -97,10 +96,10 @@ def _limit(candidate: Candidate, policy: Policy) -> float | None:
     if candidate.tolerated_use is not None:
         return candidate.tolerated_use - MARGIN
     rule = candidate.rule
-    if rule == saturated_nodes.NAME or isinstance(policy.rules.get(rule), ExpectedOverloadRule):
+    if rule == BUOYANCY or isinstance(policy.rules.get(rule), ExpectedOverloadRule):
         return 1.0 - policy.buoyancy.deschedule_below
     headroom = policy.eviction.only_if_node_below
-    return 1.0 - headroom if rule == soft_slo.NAME and headroom != "off" else None
+    return 1.0 - headroom if rule == SOFT_SLO and headroom != "off" else None
 
 
 def _has_ended(scores: Floats, *, limit: float, window: int) -> bool:

@@ -9,6 +9,7 @@ from policies.eviction.verdict.intents import ForecastGain
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.load import BUOYANCY, SOFT_SLO
 from policies.model.rules.memory import MemoryRule
 from policies.model.rules.objectives import ObjectivesRule
 from policies.model.rules.soft import EvenOutRule, LowNodeUtilizationRule
@@ -26,11 +27,11 @@ __all__ = ["BUILDERS", "RULES", "Rule", "RuleInput", "rules_for", "typical_candi
 # These run unless the policy disables them. A breached objective comes first, so that contention alone does not use up
 # the limits before it.
 RULES: Final = (
-    Rule(name=soft_slo.NAME, propose=lambda given: soft_slo.propose(given.signals)),
+    Rule(name=SOFT_SLO, propose=lambda given: soft_slo.propose(given.signals)),
     Rule(
-        name=saturated_nodes.NAME,
+        name=BUOYANCY,
         propose=lambda given: (
-            *corrections.propose(given, saturated_nodes.NAME),
+            *corrections.propose(given, BUOYANCY),
             *saturated_nodes.propose(given.signals),
         ),
     ),

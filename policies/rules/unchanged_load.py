@@ -12,10 +12,10 @@ from policies.buoyancy.contention import NOTABLE_SHARE
 from policies.buoyancy.saturation import Saturation, above
 from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.load import BUOYANCY
 from policies.model.rules.memory import MemoryRule
 from policies.rules.analysis import SignalAnalysis
 from policies.rules.base import Rule
-from policies.rules.load import saturated_nodes
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal, Scope, Victim
 from policies.values.formatting import format_share
@@ -106,7 +106,7 @@ class LoadSinceDecision:
 
 
 def _relieves_node(rule: Rule) -> bool:
-    return rule.name == saturated_nodes.NAME or isinstance(rule.settings, ExpectedOverloadRule | MemoryRule)
+    return rule.name == BUOYANCY or isinstance(rule.settings, ExpectedOverloadRule | MemoryRule)
 
 
 def _outdated(change: str) -> Refusal:

@@ -17,15 +17,13 @@ from functools import cache
 from typing import Any, Final
 
 from policies.drains.notices import VANISHING_SIGNS
-from policies.eviction.checks.pod import VETO_KEYS
 from policies.model.eviction import EmptyDirs
 from policies.model.loading import load_preset
 from policies.model.objectives import parse_objective
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.catalog import RULE_TYPES
+from policies.model.rules.load import BUOYANCY, SOFT_SLO
 from policies.plans.purposes.registry import PURPOSES
-from policies.rules.load import saturated_nodes
-from policies.rules.objectives import soft_slo
 from policies.rules.objectives.backoff import service_keys
 from policies.scope import KIND_MARKS, workload_of
 from policies.values.cluster import CLOSED_TAINT, SCALE
@@ -48,6 +46,7 @@ from policies.values.pods import (
     POD_GROUP_KINDS,
     SAFE_VOLUMES,
     SCALE_DOWN_DISABLED,
+    VETOES,
     duration,
     volume_names,
 )
@@ -85,7 +84,7 @@ _PROSE: Final = frozenset(
         "worst",
     }
 )
-_RULES: Final = frozenset({*RULE_TYPES, saturated_nodes.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
+_RULES: Final = frozenset({*RULE_TYPES, BUOYANCY, SOFT_SLO, *(purpose.name for purpose in PURPOSES)})
 _CONSTANTS: Final = {
     "kind": _KINDS,
     "rule": _RULES,
@@ -144,7 +143,7 @@ _WORDS: Final = frozenset(
         *VANISHING_SIGNS,
         *TEMPORARY_PREFIXES,
         *TEMPORARY_NAMES,
-        *VETO_KEYS,
+        *VETOES,
         *STANDARD_CONDITIONS,
         SURGE,
         CHECKPOINTS,

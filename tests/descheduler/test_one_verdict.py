@@ -17,7 +17,7 @@ from policies.eviction.checks.order import under_plan
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.reservations import reserve_destination
-from policies.eviction.verdict.destinations import destinations
+from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import CONSOLIDATE
 from policies.eviction.verdict.judging import recheck
 from policies.eviction.verdict.nodes import allowed_nodes
@@ -282,8 +282,8 @@ def test_every_move_of_the_fast_model_passes_the_verdict(strategy, demands):
             ]
             context = make_situation(make_cluster(map(make_node, names), [own]), policy=policy, records=tuple(records))
             standings = make_standings(**dict(zip(names, (4 * self.load).tolist(), strict=True)))
-            found = destinations(
-                make_candidate(own, cpu=self.use[pod] / 4), context, standings=standings, recovering=()
+            found = search_destinations(
+                make_candidate(own, cpu=self.use[pod] / 4), forecast_cluster(context, standings, ())
             )
             passed.append(names[checked] in [one.node for one in found.ranked])
             super().evict(pod, checked=checked, **how)

@@ -5,7 +5,8 @@ from descheduler.consolidation.survey import ConsolidationInput, Survey
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem.builder import build
 from policies.eviction.checks.order import under_plan
-from policies.eviction.verdict.destinations import destinations
+from policies.eviction.forecast import forecast_cluster
+from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import ForecastGain
 from policies.model.policy import Policy
 from policies.values.controls import Controls
@@ -57,7 +58,7 @@ class Scene:
     def ranked(self, kind, recovering=("n1",), **changes):
         """Return the destinations of a single move, the best first."""
         candidate = make_candidate(self.pod, **(SINGLE_MOVES[kind] | changes))
-        found = destinations(candidate, self.context, standings=self.standings, recovering=recovering)
+        found = search_destinations(candidate, forecast_cluster(self.context, self.standings, recovering))
         return [one.node for one in found.ranked]
 
     def relief(self):

@@ -18,7 +18,7 @@ policies/eviction/checks/history.py::cool_down_seconds:
   "if rest >= [-cool_down.max or cool_down.factor == 1:-]{+cool_down.max:+} break rest *=":
     The loop then multiplies by 1.
 policies/eviction/checks/limits.py::limits_never_allow:
-  "not all((limit.max for [-limit in written)) and (not all((limit.max for limit, _ in limits_for(candidate, context))))-]{+limit, _ in limits_for(candidate, context)))+}":
+  "for limit in [-written)) and (not all((limit.max for limit in sized)))-]{+sized))+}":
     The first half only saves time, as a share never lowers a limit.
 policies/eviction/checks/workload.py::check_template:
   "else context.cluster.templates.get(pod.owner.uid) if [-pod.owner is None or-] template is None:":

@@ -19,7 +19,7 @@ from descheduler.plans.problem.items import ProblemLayout, ResourceDemand, group
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
 from policies.eviction.checks import history, max_in_flight
 from policies.eviction.checks.checkpoints import evictions_left, moves_as_job, moves_with_siblings
-from policies.eviction.checks.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
+from policies.eviction.checks.limits import allowances, exempt_from_pdb, limit_key_of
 from policies.eviction.checks.surge import find_obstacle
 from policies.eviction.verdict.intents import PLACE_PENDING, Intent
 from policies.eviction.verdict.nodes import allowed_nodes
@@ -421,7 +421,7 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
     chosen = (
         (pdb, at)
         for at, pod in _running(layout)
-        for pdb in budgets_of(pod, layout.context)
+        for pdb in layout.context.view.pdbs_of(pod)
         if pod.uid not in layout.partition.surge_only and not exempt_from_pdb(pod, pdb)
     )
     by_name = {str(pdb): pdb for pdb in layout.cluster.pdbs}

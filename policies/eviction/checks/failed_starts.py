@@ -85,9 +85,9 @@ def _took_a_working_pod(record: EvictionRecord) -> bool:
     return record.counts and record.workload is not None and not record.was_unready
 
 
-def is_overdue(record: EvictionRecord, now: float, times: LandingTimes, snapshot: Cluster | None = None) -> bool:
-    """Return whether the wait for a record's replacement is over. Only a `snapshot` shows that it is still starting."""
-    wait = times.timeout if snapshot is None else wait_for_replacement(record, snapshot, times.timeout)
+def is_overdue(record: EvictionRecord, now: float, times: LandingTimes, snapshot: Cluster) -> bool:
+    """Return whether the wait for a record's replacement is over."""
+    wait = wait_for_replacement(record, snapshot, times.timeout)
     return now - record.at >= wait or record.verification.landing is Landing.TIMED_OUT
 
 

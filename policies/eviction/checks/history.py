@@ -9,7 +9,7 @@ from policies.eviction.checks import max_in_flight
 from policies.eviction.checks.checkpoints import moves_with_siblings
 from policies.eviction.context import EvictionContext
 from policies.eviction.ended_reasons import has_service_left
-from policies.eviction.slow_starts import time_to_start, wait_for, wait_for_replacement
+from policies.eviction.slow_starts import arrived_at, time_to_start, wait_for, wait_for_replacement
 from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import (
@@ -186,12 +186,7 @@ def starting_siblings(candidate: Candidate, context: EvictionContext) -> list[st
 def _may_still_start(pod: Pod, sibling: Pod, context: EvictionContext) -> bool:
     start_seconds = max(time_to_start(pod, [sibling]) or 0.0, time_to_start(sibling) or 0.0)
     wait = wait_for(pod, start_seconds, now=context.now, timeout=context.policy.eviction.landing_timeout)
-    return context.now - _came_at(pod) < wait
-
-
-def _came_at(pod: Pod) -> float:
-    """Return when a pod was bound, or its creation time if unbound. Binding can come hours after creation."""
-    return max(pod.created_at, pod.bound_at or 0.0)
+    return context.now - arrived_at(pod) < wait
 
 
 COOL_DOWN: Final = "cool-down"
@@ -249,13 +244,8 @@ def unhelpful_streak(records: Sequence[EvictionRecord]) -> int:
 
     `records` must all be for the same workload and node, oldest first.
     """
-    streak = 0
-    for record in reversed(records):
-        if helped(record):
-            break
-        if is_unhelpful(record):
-            streak += 1
-    return streak
+    since_last_help = takewhile(lambda record: not helped(record), reversed(records))
+    return sum(map(is_unhelpful, since_last_help))
 
 
 def helped(record: EvictionRecord) -> bool:
@@ -299,7 +289,8 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
     """
     if candidate.is_correction:
         return None
-    moves = [*takewhile(lambda move: not has_service_left(move, context), _moves(candidate.pod.uid, context))]
+    origins = origins_of(candidate.pod, context)
+    moves = [*takewhile(lambda record: record.action is Action.MOVE and not has_service_left(record, context), origins)]
     if not moves or (len(moves) == 1 and context.purpose and max_in_flight.is_paced(candidate, context)):
         return None
     landed = max(moves[0].at, moves[0].verification.ready_at or 0.0)
@@ -307,22 +298,9 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
     if context.now - landed >= rest:
         return None
     left = landed + rest - context.now
-    message = f"moved here by {describe_move_count(len(moves))}, in cool-down for another {format_duration(left)}"
+    how = "one move" if len(moves) == 1 else f"{len(moves)} moves in a row"
+    message = f"moved here by {how}, in cool-down for another {format_duration(left)}"
     return Refusal(JUST_MOVED, message, until=landed + rest)
-
-
-def describe_move_count(moves: int) -> str:
-    """Describe a number of consecutive moves."""
-    return "one move" if moves == 1 else f"{moves} moves in a row"
-
-
-def _moves(uid: str, context: EvictionContext) -> list[EvictionRecord]:
-    """Return the chain of moves that resulted in this pod, newest first."""
-    moves: list[EvictionRecord] = []
-    while (record := context.view.origin_of(uid)) and record.action is Action.MOVE and record not in moves:
-        moves.append(record)
-        uid = record.pod_uid
-    return moves
 
 
 BACK_OFF: Final = "back-off"
@@ -440,12 +418,16 @@ def _rest(rule: str, context: EvictionContext, *, namespace: str = "") -> Refusa
     return Refusal(RESTING, message, until=judged_at + _REST)
 
 
-def moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
-    """Yield the evictions of a pod's predecessors, newest first."""
+def origins_of(pod: Pod, context: EvictionContext) -> Iterator[EvictionRecord]:
+    """Yield the records of a pod's predecessors, newest first."""
     seen = set[str]()
-    uid = candidate.pod.uid
+    uid = pod.uid
     while (record := context.view.origin_of(uid)) is not None and record.name not in seen:
-        if record.counts:
-            yield record
+        yield record
         seen.add(record.name)
         uid = record.pod_uid
+
+
+def moves_that_led_to(pod: Pod, context: EvictionContext) -> list[EvictionRecord]:
+    """Return the evictions of a pod's predecessors, newest first."""
+    return [record for record in origins_of(pod, context) if record.counts]

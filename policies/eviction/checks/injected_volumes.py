@@ -1,12 +1,9 @@
 """Tells the emptyDir volumes that admission added to a pod from those that its author wrote."""
 
-from typing import Final
-
+from policies.eviction.checks.workload import REVISION_LABEL
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.workload_kinds import traits_of
-
-_REVISION_LABEL: Final = "controller-revision-hash"
 
 
 def injected_empty_dirs(pod: Pod, cluster: Cluster) -> tuple[str, ...]:
@@ -18,7 +15,7 @@ def injected_empty_dirs(pod: Pod, cluster: Cluster) -> tuple[str, ...]:
     if template is None or template.edited or template.empty_dirs is None:
         return ()
     kind = traits_of(cluster.workload_of.get(pod.uid))
-    label = _REVISION_LABEL if kind.ordered else kind.hash_label
+    label = REVISION_LABEL if kind.ordered else kind.hash_label
     if label not in pod.labels or pod.labels[label] != template.labels.get(label):
         return ()
     return tuple(

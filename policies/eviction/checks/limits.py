@@ -338,16 +338,12 @@ def kept_places(most: int, candidate: Candidate, context: EvictionContext) -> in
     return int(single and part > 1 and any(rule.enabled and rule.urgency < urgency for rule in policy.rules.values()))
 
 
-def limits_for(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[Limit, str | None]]:
-    """Yield each limit on a candidate as a plain `max`, with the rule that it belongs to, if any."""
-    return ((allowance.limit, allowance.rule) for allowance in allowances(candidate, context))
-
-
 def limits_never_allow(candidate: Candidate, context: EvictionContext) -> bool:
     """Return whether a limit of 0 applies. A share only raises `max`, so most policies need no limit sized."""
     rule = context.policy.rules.get(context.for_rule or candidate.rule)
     written = (*context.policy.eviction.limits, *context.single_limits, *(rule.limits if rule else ()))
-    return not all(limit.max for limit in written) and not all(limit.max for limit, _ in limits_for(candidate, context))
+    sized = (allowance.limit for allowance in allowances(candidate, context))
+    return not all(limit.max for limit in written) and not all(limit.max for limit in sized)
 
 
 def _exhausted(allowance: Allowance, candidate: Candidate, context: EvictionContext) -> Refusal:
@@ -378,7 +374,7 @@ def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     All victims of the cycle count. A PDB whose controller failed (`SyncFailed`) blocks too. An unready pod does not use
     up the budget if the PDB has enough healthy pods or sets `unhealthyPodEvictionPolicy: AlwaysAllow`.
     """
-    budgets = budgets_of(candidate.pod, context)
+    budgets = context.view.pdbs_of(candidate.pod)
     # The Eviction API ignores PDBs for a Pending pod.
     if not budgets or (candidate.action is Action.RESTART and candidate.pod.phase is Phase.PENDING):
         return None
@@ -398,11 +394,6 @@ def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     return Refusal(PDB, f"PDB {pdb} allows {max(0, pdb.disruptions_allowed)}{chosen}")
 
 
-def budgets_of(pod: Pod, context: EvictionContext) -> list[Pdb]:
-    """Return every PDB that selects a pod."""
-    return context.view.pdbs_of(pod)
-
-
 def exempt_from_pdb(pod: Pod, pdb: Pdb) -> bool:
     """Return whether a pod is unready and the PDB lets it be evicted without using the budget."""
     if pod.ready:
@@ -417,7 +408,7 @@ def _draws_on(pdb: Pdb, pod: Pod, context: EvictionContext) -> bool:
     """
     known = context.cluster.pods.get(pod.uid)
     standing = known is not None and not known.terminating and not known.ended
-    return standing and pdb in budgets_of(pod, context) and not exempt_from_pdb(pod, pdb)
+    return standing and pdb in context.view.pdbs_of(pod) and not exempt_from_pdb(pod, pdb)
 
 
 WINDOW: Final = "window"
@@ -440,9 +431,9 @@ def pdb_never_allows(candidate: Candidate, context: EvictionContext) -> bool:
 
     def count_covered() -> Counter[str]:
         pods = (pod for pod in context.cluster.pods.values() if not pod.ended)
-        return Counter(str(pdb) for pod in pods for pdb in budgets_of(pod, context))
+        return Counter(str(pdb) for pod in pods for pdb in context.view.pdbs_of(pod))
 
-    pdb, *others = budgets_of(candidate.pod, context)
+    pdb, *others = context.view.pdbs_of(candidate.pod)
     if others or pdb.failure or pdb.never_allows:
         return True
     return pdb.desired_healthy >= context.view.memo(pdb_never_allows, count_covered)[str(pdb)]

@@ -5,6 +5,7 @@ The moves of one rule that overlap are a wave. Moves for load come one at a time
 
 from collections.abc import Sequence
 
+from policies.eviction.checks.workers import has_probe
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Workload
 from policies.values.evictions import Candidate, EvictionRecord
@@ -53,8 +54,7 @@ def most_at_once(candidate: Candidate, context: EvictionContext) -> int:
 
 def lacks_probe(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod's replacement may be Ready before it serves, and the policy minds that."""
-    template = context.cluster.templates.get(pod.owner.uid) if pod.owner else None
-    return not ((template and template.probed) or context.policy.eviction.surge.without_probe)
+    return not (has_probe(pod, context.cluster) or context.policy.eviction.surge.without_probe)
 
 
 def spare_pods(candidate: Candidate, context: EvictionContext) -> int:

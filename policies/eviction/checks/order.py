@@ -8,7 +8,6 @@ need no lasting overload and no destination search, because the solver chooses t
 separately.
 """
 
-import inspect
 import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import KW_ONLY, dataclass, replace
@@ -100,7 +99,7 @@ class Trait(Flag):
 
 @dataclass(frozen=True, slots=True)
 class SafetyCheck:
-    """A safety check, with its documentation for operators and its traits.
+    """A safety check and its traits. The docstring of `run` is its documentation for operators.
 
     The name appears in logs, events, metrics and the reference. `lasts` tells whether a refusal is `LASTING` after all.
     `state` is what the descheduler reports while the check stops all evictions. For lasting refusals, `protects` says
@@ -109,7 +108,6 @@ class SafetyCheck:
 
     name: str
     run: Callable[[Candidate, EvictionContext], Refusal | None]
-    prose: str = ""
     _: KW_ONLY
     duration: RefusalDuration = RefusalDuration.LASTING
     lasts: Callable[[Candidate, EvictionContext], bool] | None = None
@@ -118,10 +116,6 @@ class SafetyCheck:
     state: State = State.STOPPED
     protects: str = ""
     remedy: str = ""
-
-    def __post_init__(self) -> None:
-        """Take the check's docstring as the documentation."""
-        object.__setattr__(self, "prose", self.prose or inspect.cleandoc(self.run.__doc__ or ""))
 
     def duration_for(self, candidate: Candidate, context: EvictionContext) -> RefusalDuration:
         """Return for how long this check's refusal of a candidate holds."""

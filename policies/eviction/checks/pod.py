@@ -246,8 +246,7 @@ def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | 
 
 
 VETOES: Final = "veto"
-VETO_KEYS: Final = pods.VETOES
-_WITHOUT_PREFERENCE: Final = tuple(key for key in VETO_KEYS if key != PREFER_NO_EVICTION)
+_WITHOUT_PREFERENCE: Final = tuple(key for key in pods.VETOES if key != PREFER_NO_EVICTION)
 
 
 def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -280,7 +279,7 @@ def find_vetoes(candidate: Candidate, context: EvictionContext, *, pod_as: str =
     pod = candidate.pod
     started = candidate.pod.started_at
     mandatory = context.policy.eviction.descheduler_annotations.no_eviction_policy == "Mandatory"
-    keys = VETO_KEYS if mandatory else _WITHOUT_PREFERENCE
+    keys = pods.VETOES if mandatory else _WITHOUT_PREFERENCE
     if pod.annotations:
         for found in _vetoes(keys, pod.annotations, pod_as, age=0.0 if started is None else context.now - started):
             yield Refusal(VETOES, found)
@@ -297,7 +296,7 @@ def veto_since_decision(before: Mapping[str, str], now: Mapping[str, str]) -> st
 
     Such a change either adds a veto or alters an annotation that permitted the eviction.
     """
-    for key in VETO_KEYS:
+    for key in pods.VETOES:
         same = before.get(key) == now.get(key)
         if same and key == PREFER_NO_EVICTION:
             continue  # the decision went by the policy, under which it may be no veto

@@ -13,9 +13,9 @@ from policies.values.index import ClusterIndex
 from policies.values.pods import UNCONSTRAINED, Pod
 from policies.values.surges import SURGE, Cause, Surge, SurgePhase
 
-# Seconds until the next attempt. They grow, because a new pod that cannot reach its database looks the same.
-_STANDBY_WAITS: Final = (3600.0, 86_400.0, 7 * 86_400.0)
-_LOSS_WAITS: Final = _STANDBY_WAITS  # a policy engine that was down for a moment looks the same, too
+# Seconds until the next attempt. They grow, because a passing fault looks the same: a new pod that cannot reach its
+# database, or a policy engine that was down for a moment.
+_WAITS: Final = (3600.0, 86_400.0, 7 * 86_400.0)
 _LONG_WAIT: Final = 900.0  # seconds; with the default `eviction.landingTimeout`, only a slow start gets that many
 _INTERRUPTIONS: Final = frozenset({Cause.WORKLOAD_CHANGED, Cause.REFUSED})
 _MOST_INTERRUPTIONS: Final = 2  # one rollout in the middle of a surge is chance
@@ -24,7 +24,7 @@ _MOST_INTERRUPTIONS: Final = 2  # one rollout in the middle of a surge is chance
 def why_leader_only(workload: Workload, view: ClusterIndex) -> str | None:
     """Return a message if a second copy of a single replica is not expected to become Ready."""
     if standbys := _standbys(workload, view):
-        left = standbys[0].at + _STANDBY_WAITS[len(standbys) - 1] - view.cluster.now
+        left = standbys[0].at + _WAITS[len(standbys) - 1] - view.cluster.now
         if left > 0:
             return (
                 f"{workload.ref} seems to be Ready only as the leader: a second copy ran but never became Ready; "
@@ -39,7 +39,7 @@ def why_waited_in_vain(workload: Workload, view: ClusterIndex) -> str | None:
     if not failures:
         return None
     last = failures[0]
-    left = last.at + _STANDBY_WAITS[len(failures) - 1] - view.cluster.now
+    left = last.at + _WAITS[len(failures) - 1] - view.cluster.now
     if left <= 0:
         return None
     return (
@@ -76,7 +76,7 @@ def why_constraint_is_at_risk(pod: Pod, view: ClusterIndex, *, surging: bool) ->
     if not losses:
         return None
     record, surge = losses[0]
-    left = record.at + _LOSS_WAITS[len(losses) - 1] - view.cluster.now
+    left = record.at + _WAITS[len(losses) - 1] - view.cluster.now
     if not _may_lose(pod, record, view) or (surging and left <= 0):
         return None
     then = f"the next attempt is in {format_duration(left)}" if surging else "a plain eviction could not be undone"
@@ -87,7 +87,7 @@ def why_constraint_is_at_risk(pod: Pod, view: ClusterIndex, *, surging: bool) ->
 def is_known_standby(workload: Workload, view: ClusterIndex) -> bool:
     """Return whether a workload's failed surges are its own trait. For an hour, the first may also be an outage."""
     standbys = _standbys(workload, view)
-    return bool(standbys) and view.cluster.now >= standbys[-1].at + _STANDBY_WAITS[0]
+    return bool(standbys) and view.cluster.now >= standbys[-1].at + _WAITS[0]
 
 
 def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
@@ -102,7 +102,7 @@ def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
 def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[EvictionRecord]:
     """Yield the records that keep a workload from surging again, which outlast the usual retention."""
     for failures in (_standbys(workload, view), _long_waits(workload, view)):
-        if failures and view.cluster.now < failures[0].at + 2 * _STANDBY_WAITS[-1]:
+        if failures and view.cluster.now < failures[0].at + 2 * _WAITS[-1]:
             yield from failures
     if (record := _last_growth(workload, view)) is not None:
         yield record
@@ -137,7 +137,7 @@ def _losses(ref: WorkloadRef | None, view: ClusterIndex) -> Sequence[tuple[Evict
         lambda record: record.surge is None or record.surge.phase is not SurgePhase.DONE, reversed(records)
     )
     found = [(record, record.surge) for record in since if record.surge and record.surge.cause is Cause.LOST_CONSTRAINT]
-    return found[: len(_LOSS_WAITS)]
+    return found[: len(_WAITS)]
 
 
 def _may_lose(pod: Pod, record: EvictionRecord, view: ClusterIndex) -> bool:
@@ -170,7 +170,7 @@ def _never_ready(
     since = takewhile(lambda record: record.surge is None or record.verification.ready_at is None, reversed(records))
     owners = {pod.owner.name for pod in view.pods_in(workload.ref) if pod.owner}
     found = filter(counts, since)
-    return [record for record in found if record.controller and record.controller.name in owners][: len(_STANDBY_WAITS)]
+    return [record for record in found if record.controller and record.controller.name in owners][: len(_WAITS)]
 
 
 def _last_growth(workload: Workload, view: ClusterIndex) -> EvictionRecord | None:

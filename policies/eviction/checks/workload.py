@@ -67,7 +67,7 @@ def _cause(ref: WorkloadRef | None, context: EvictionContext) -> str:
 
 
 REVISION: Final = "revision"
-_REVISION_LABEL: Final = "controller-revision-hash"
+REVISION_LABEL: Final = "controller-revision-hash"
 
 
 def check_revision(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -80,7 +80,7 @@ def check_revision(candidate: Candidate, context: EvictionContext) -> Refusal | 
     workload = context.workload(candidate)
     if workload is None or not traits_of(workload.ref).ordered:
         return None
-    runs = candidate.pod.labels.get(_REVISION_LABEL)
+    runs = candidate.pod.labels.get(REVISION_LABEL)
     next_one = workload.update_revision
     if runs is not None and runs == next_one:
         return None
@@ -144,9 +144,8 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
         return None
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)
-    if left < floor and max_in_flight.is_paced_plan(
-        context
-    ):  # its outright evictions wait until its surges have succeeded
+    if left < floor and max_in_flight.is_paced_plan(context):
+        # Its outright evictions wait until its surges have succeeded.
         ready = context.view.ready_in(context.ref(candidate))
         left += sum(victim.candidate.surge and victim.candidate.pod.uid in ready for victim in context.victims)
     if left >= floor or candidate.surge or moves_as_job(candidate.pod, context):

@@ -17,7 +17,7 @@ let a repair overload a node: a pod that fits a busy node by its requests would 
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, overload
 
@@ -28,7 +28,7 @@ from policies.buoyancy.headroom import UNCOUNTABLE_MARGIN, BatchMoveScores, lack
 from policies.buoyancy.saturation import below
 from policies.eviction.checks.history import moves_that_led_to
 from policies.eviction.context import EvictionContext
-from policies.eviction.forecast import ClusterForecast, forecast_cluster
+from policies.eviction.forecast import ClusterForecast
 from policies.eviction.going_back import cores_back_home
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.spreading import must_keep_spread, spread_of
@@ -148,17 +148,6 @@ class DestinationSearch:
         return f"{text}; not feasible: {_counted(self.closed)}" if self.closed else text
 
 
-def destinations(
-    candidate: Candidate,
-    context: EvictionContext,
-    *,
-    standings: Mapping[str, NodeStanding],
-    recovering: Collection[str],
-) -> DestinationSearch:
-    """Build a new forecast and search it for a single candidate's destinations."""
-    return search_destinations(candidate, forecast_cluster(context, standings, recovering))
-
-
 def search_destinations(
     candidate: Candidate, forecast: ClusterForecast, *, only: str | None = None
 ) -> DestinationSearch:
@@ -181,7 +170,7 @@ def search_destinations(
 
 def _search_on_or_back(candidate: Candidate, forecast: ClusterForecast, *, only: str | None) -> DestinationSearch:
     """Search for a pod that a move has left worse off. It tries one other node at most, and then its first one."""
-    moves = [*moves_that_led_to(candidate, forecast.context)]
+    moves = moves_that_led_to(candidate.pod, forecast.context)
     first = next((move for move in moves if not move.is_correction), None)
     first_node = first.node if first else ""
     is_first_try = not moves or not moves[0].is_correction

@@ -1,9 +1,10 @@
 """Keeps a move that did not help from being repeated, until something has changed that gives it a better chance."""
 
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from typing import Final
 
-from policies.eviction.checks.history import helped, is_unhelpful
+from policies.eviction.checks.history import helped, is_unhelpful, origins_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.destinations import MAX_ALTERNATIVES, Destination, LazyDestinations
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
@@ -48,10 +49,8 @@ def _unhelpful_moves(candidate: Candidate, context: EvictionContext) -> list[Evi
     A move is related if it took a pod of the same workload off the candidate's node, or led to the candidate's
     creation. Moves that precede a helpful move are omitted.
     """
-    found = {
-        record.name: record
-        for record in (*_moves_off_node(candidate, context), *_moves_that_created(candidate, context))
-    }
+    origins = takewhile(_was_in_vain, origins_of(candidate.pod, context))
+    found = {record.name: record for record in (*_moves_off_node(candidate, context), *origins)}
     return sorted(found.values(), key=lambda record: record.at, reverse=True)
 
 
@@ -63,15 +62,6 @@ def _moves_off_node(candidate: Candidate, context: EvictionContext) -> Iterator[
             return
         if _was_in_vain(record):
             yield record
-
-
-def _moves_that_created(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
-    seen: set[str] = set()
-    uid = candidate.pod.uid
-    while (record := context.view.origin_of(uid)) is not None and record.name not in seen and _was_in_vain(record):
-        yield record
-        seen.add(record.name)
-        uid = record.pod_uid
 
 
 def _was_in_vain(record: EvictionRecord) -> bool:

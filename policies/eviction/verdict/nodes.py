@@ -29,7 +29,7 @@ from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
 from policies.scope import service_of, sick_nodes, steers
 from policies.values.cluster import is_unsettled
-from policies.values.evictions import Action, Candidate, Urgency
+from policies.values.evictions import Action, Urgency
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.records import may_count
@@ -153,7 +153,7 @@ def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]
 
 def nodes_left_lately(pod: Pod, context: EvictionContext) -> list[str]:
     """Return the nodes that a pod's predecessors were moved off within the hour, for a reason that still holds."""
-    earlier = moves_that_led_to(Candidate(pod=pod, node=pod.node or "", rule="", reason=""), context)
+    earlier = moves_that_led_to(pod, context)
     recent = (move for move in earlier if move.action is Action.MOVE and move.at + NO_RETURN_FOR > context.now)
     return [move.node for move in recent if not has_reason_ended(move, context)]
 

@@ -23,7 +23,7 @@ from policies.eviction.checks.failed_starts import BROKEN_FOR, LandingTimes, is_
 from policies.eviction.context import EvictionContext
 from policies.eviction.cpu_outcome import corrected_moves, found_node_lacking, helped_nobody, left_pod_worse_off
 from policies.eviction.forecast import ClusterForecast, moves_in_flight
-from policies.eviction.slow_starts import is_on_its_way
+from policies.eviction.slow_starts import arrived_at, is_on_its_way
 from policies.feasibility.occupancy import Mask
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
@@ -98,14 +98,14 @@ def _stuck_pods(context: EvictionContext) -> Iterator[_FailedStart]:
     timeout = context.policy.eviction.landing_timeout
     for workload, pods in context.view.unready_of.items():
         for pod in pods:
-            waited = context.now - _came_at(pod)
+            waited = context.now - arrived_at(pod)
             if pod.node is None or pod.phase is not Phase.PENDING or not BROKEN_FOR <= waited < _SUSPECTED_FOR:
                 continue
             if is_on_its_way(pod, now=context.now, timeout=timeout):
                 continue
             controller = pod.owner.name if pod.owner else pod.uid
             runs_elsewhere = any(sibling.node != pod.node for sibling in _ready_pods(workload, controller, context))
-            yield _FailedStart(pod.node, _came_at(pod), workload, controller, runs_elsewhere and waited < _HOUR)
+            yield _FailedStart(pod.node, arrived_at(pod), workload, controller, runs_elsewhere and waited < _HOUR)
 
 
 def _failed_replacements(context: EvictionContext) -> Iterator[_FailedStart]:
@@ -132,7 +132,7 @@ def _fails_everywhere(failures: Sequence[_FailedStart], context: EvictionContext
         return False
     first = min(failures, key=lambda failure: failure.at)
     ready = _ready_pods(first.workload, first.controller, context)
-    return not any(_came_at(pod) >= first.at - _SAME_BURST for pod in ready)
+    return not any(arrived_at(pod) >= first.at - _SAME_BURST for pod in ready)
 
 
 def _ready_pods(workload: WorkloadRef | None, controller: str, context: EvictionContext) -> list[Pod]:
@@ -146,11 +146,7 @@ def _ready_pods(workload: WorkloadRef | None, controller: str, context: Eviction
 def _has_started_a_pod(node: str, context: EvictionContext, *, after: float) -> bool:
     """Return whether a later pod is Ready on a node. One on the host's network needs no address, and proves little."""
     pods = context.view.pods_on.get(node, ())
-    return any(pod.ready and not pod.host_network and _came_at(pod) > after for pod in pods)
-
-
-def _came_at(pod: Pod) -> float:
-    return max(pod.created_at, pod.bound_at or 0.0)
+    return any(pod.ready and not pod.host_network and arrived_at(pod) > after for pod in pods)
 
 
 def _is_same_node(name: str, record: EvictionRecord, context: EvictionContext) -> bool:

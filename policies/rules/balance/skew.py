@@ -44,7 +44,7 @@ def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
 
 
 def maybe_piled(
-    context: EvictionContext, occupancy: Occupancy, *, serves: Callable[[str], bool] = lambda _: True
+    context: EvictionContext, occupancy: Occupancy, *, serves: Callable[[str], bool]
 ) -> Iterator[tuple[Workload, Pod]]:
     """Yield the workloads that deserve a closer look, with a pod from their largest heap.
 

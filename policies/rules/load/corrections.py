@@ -10,14 +10,13 @@ The safety checks and rate limits apply as to any move, except for the cool-down
 from collections.abc import Iterator
 from dataclasses import replace
 
-from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.headroom import load_moved_to
-from policies.buoyancy.saturation import Anchors
 from policies.eviction.benefit import OBSERVE_FOR
 from policies.eviction.cpu_outcome import cores_after, describe_outcome, is_still_lacking, left_pod_worse_off
 from policies.rules.analysis import SignalAnalysis, build_candidate
 from policies.rules.base import RuleInput
 from policies.rules.load.cpu_gains import node_cpu
+from policies.rules.load.throttling import full_cores
 from policies.values.evictions import Candidate, EvictionRecord, Proposal
 from policies.values.pods import Pod
 from policies.values.resources import CPU
@@ -53,8 +52,7 @@ def _candidate(analysis: SignalAnalysis, pod: Pod, record: EvictionRecord) -> Ca
     signals = analysis.policy.signals.resources
     had = load_moved_to(node, record, analysis.cluster.nodes)
     scores = {name: score for name, score in had.items() if name in signals and signals[name].additive}
-    full = full_capacity(node, CPU, Anchors(signals[CPU].zero, signals[CPU].full))
-    scores[CPU] = (record.had_cores or 0.0) / full
+    scores[CPU] = (record.had_cores or 0.0) / full_cores(analysis, node.name)
     reason = f"after its move off {record.node}, {describe_outcome(record)}"
     candidate = build_candidate(analysis, pod, rule=record.rule, reason=reason, slack=None)
     return replace(candidate, scores=scores).noting(

@@ -10,15 +10,14 @@ from typing import Final
 
 import numpy as np
 
-from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.cpu_waits import NodeCpu, PodCpu
 from policies.buoyancy.expected_overload import SMALL_SHARE
-from policies.buoyancy.saturation import Anchors, capacity
+from policies.buoyancy.saturation import capacity
 from policies.eviction.benefit import OBSERVE_FOR
 from policies.eviction.cpu_outcome import helped_nobody
 from policies.eviction.verdict.moved_in_vain import MOVED_IN_VAIN
 from policies.rules.analysis import SignalAnalysis
-from policies.rules.load.throttling import measures_cores, pressure_of
+from policies.rules.load.throttling import cpu_anchors, full_cores, measures_cores, pressure_of
 from policies.values.evictions import Candidate, Refusal, Scope
 from policies.values.formatting import format_duration, format_number
 from policies.values.pods import Pod
@@ -43,19 +42,14 @@ def node_cpu(analysis: SignalAnalysis, node: str, scores: Mapping[str, float]) -
         return None
     measured = (pod for pod in analysis.bound_pods.on(node) if str(pod) in scores)
     pods = [PodCpu(pod, cores_of(analysis, pod, scores), pressure_of(analysis, pod)) for pod in measured]
-    anchors = _anchors(analysis)
+    anchors = cpu_anchors(analysis)
     use = anchors.zero + (score - analysis.contention.pressure_on(node, CPU)[0]) * anchors.span
     return NodeCpu(cores=capacity(analysis.cluster.nodes[node].allocatable, CPU), use=use, pods=pods)
 
 
 def cores_of(analysis: SignalAnalysis, pod: Pod, scores: Mapping[str, float]) -> float:
     """Return the cores that a measured pod uses."""
-    return scores[str(pod)] * full_capacity(analysis.cluster.nodes.get(pod.node or ""), CPU, _anchors(analysis))
-
-
-def _anchors(analysis: SignalAnalysis) -> Anchors:
-    signal = analysis.policy.signals.resources[CPU]
-    return Anchors(signal.zero, signal.full)
+    return scores[str(pod)] * full_cores(analysis, pod.node or "")
 
 
 def cpu_waits_on(analysis: SignalAnalysis, node: str) -> float | None:

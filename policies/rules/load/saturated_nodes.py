@@ -55,7 +55,6 @@ _STILL_TERMINATING: Final = "still-terminating"
 
 What to do: Wait for the named pod.
 """
-NAME: Final = BUOYANCY
 NO_CANDIDATE: Final = "no-candidate"
 """No pod that could help has a fresh measurement of the node's busiest resource.
 
@@ -184,7 +183,7 @@ def _propose_for_node(
     overload = _overload(analysis, trouble, ranked, share=eviction.min_relief if has_minimum else 1)
     candidates = _order_to_try(analysis, trouble, overload, cheapest_first=cheapest_first)
     return Proposal(
-        rule=NAME,
+        rule=BUOYANCY,
         trouble=describe_load(analysis, trouble.node, trouble.resource),
         node=trouble.node,
         candidates=candidates,
@@ -214,7 +213,7 @@ def _largest_first(
         build_candidate(
             analysis,
             pod,
-            rule=NAME,
+            rule=BUOYANCY,
             reason=f"{trouble.summary}. This pod {describe_usage(analysis, pod, trouble.resource)}",
             slack=slack.get(pod.uid),
         )
@@ -361,7 +360,7 @@ def _sort_key(pod: Pod, *, score: float, slack: float | None) -> tuple[float, fl
 
 def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal, resource: str | None = None) -> Proposal:
     resource = resource or analysis.contention.contested_on(node) or ""
-    return Proposal(rule=NAME, trouble=describe_load(analysis, node, resource), node=node, refusal=refusal)
+    return Proposal(rule=BUOYANCY, trouble=describe_load(analysis, node, resource), node=node, refusal=refusal)
 
 
 def _check_fresh_sample(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | None:

@@ -93,14 +93,13 @@ def _stays_saturated(analysis: SignalAnalysis, node: str, suspects: Collection[P
     and a pod, however many threads it has, no more than its own pressure.
     """
     saturation = analysis.contention.saturation
-    signal = analysis.policy.signals.resources[CPU]
-    anchors = Anchors(signal.zero, signal.full)
+    anchors = cpu_anchors(analysis)
     trigger = buoyancy_trigger(analysis.policy, step=saturation.step)
     at = saturation.resources.index(CPU), saturation.row[node]
     scores = saturation.scores[at][-trigger.needed :]
     pressure = saturation.pressure[at][-trigger.needed :]
     use = scores - pressure
-    busy = np.fmax(1.0, use * full_capacity(analysis.cluster.nodes.get(node), CPU, anchors))
+    busy = np.fmax(1.0, use * full_cores(analysis, node))
 
     explained = sum(_throttled_share(analysis, pod) for pod in suspects)
     unlimited = (pod for pod in analysis.bound_pods.on(node) if not lowest_cpu_limit(pod))
@@ -171,13 +170,22 @@ def measures_cores(analysis: SignalAnalysis) -> bool:
     return CPU in analysis.pod_scores and analysis.policy.signals.resources[CPU].pod_per == "allocatable"
 
 
+def cpu_anchors(analysis: SignalAnalysis) -> Anchors:
+    """Return the shares of a node's CPU at which its score is 0 and 1."""
+    signal = analysis.policy.signals.resources[CPU]
+    return Anchors(signal.zero, signal.full)
+
+
+def full_cores(analysis: SignalAnalysis, node: str) -> float:
+    """Return the cores that a score of 1 stands for on a node."""
+    return full_capacity(analysis.cluster.nodes.get(node), CPU, cpu_anchors(analysis))
+
+
 def _cores(analysis: SignalAnalysis, pod: Pod) -> tuple[float, float]:
     """Return a pod's newest use, and its highest during the debounce. What is not known is NaN."""
     if not measures_cores(analysis):
         return math.nan, math.nan
-    signal = analysis.policy.signals.resources[CPU]
-    capacity = full_capacity(analysis.cluster.nodes.get(pod.node or ""), CPU, Anchors(signal.zero, signal.full))
-    newest = analysis.pod_scores[CPU].get(str(pod), math.nan) * capacity
+    newest = analysis.pod_scores[CPU].get(str(pod), math.nan) * full_cores(analysis, pod.node or "")
     return newest, float(np.fmax.reduce(_recent(analysis, analysis.past_cpu, pod), initial=newest))
 
 

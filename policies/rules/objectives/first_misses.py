@@ -22,7 +22,7 @@ from policies.values.tolerances import LEAST_WEIGHT, SIMILAR_USE, CurvePoint, Se
 
 
 def with_first_misses(
-    known: Tolerances, seen: SignalAnalysis, *, earlier_use: Sequence[Mapping[str, float]] = ()
+    known: Tolerances, seen: SignalAnalysis, *, earlier_use: Sequence[Mapping[str, float]]
 ) -> Tolerances:
     """Return what is known after the first misses, or `known` itself if there are none."""
     if next(lasting_misses(seen), None) is None:

@@ -55,8 +55,7 @@ class RecentLatency:
         """Return the samples of one of an objective's subjects."""
         times, slacks = objective.slack_history(index)
         latencies = log_ratios(slacks - objective.slo.evict_below)
-        begins = math.inf if objective.samples is None else objective.samples.times.item(0)
-        return RecentLatency(times, latencies, history_begins=begins)
+        return RecentLatency(times, latencies, history_begins=objective.samples.times.item(0))
 
     def is_falling(self) -> bool:
         """Return whether the pod has become faster, and has not become slower again."""

@@ -47,7 +47,6 @@ _UNKNOWN_HEADROOM: Final = "unknown-headroom"
 
 What to do: Run `bayplan doctor`.
 """
-NAME: Final = SOFT_SLO
 NOT_PLACEMENT: Final = "not-a-placement-problem"
 """A move would not fix the missed objective. For example, most replicas miss it, or the node is not busy.
 
@@ -88,7 +87,9 @@ def _propose_for_objective(analysis: SignalAnalysis, objective: Objective) -> It
         first_pod = readings[0].pods[0]
         if not examines_misses_in(analysis, first_pod.namespace):
             continue
-        empty = Proposal(rule=NAME, trouble=f"{slo.name} of {owner}", workload=analysis.bound_pods.workload(first_pod))
+        empty = Proposal(
+            rule=SOFT_SLO, trouble=f"{slo.name} of {owner}", workload=analysis.bound_pods.workload(first_pod)
+        )
         if objective.remembers:
             yield from _propose_for_workload(analysis, slo, readings, empty=empty, warming_up=warming_up)
         else:
@@ -152,7 +153,7 @@ def _candidates(analysis: SignalAnalysis, slo: Slo, reading: ObjectiveReading) -
         wanted = f" (evictBelow is {format_slack(slo.evict_below)})" if slo.evict_below else ""
         where = _describe_node(pod.node or "", room)
         reason = f"{slo.name} is on average {format_slack(reading.average or 0.0)}{wanted}, on {where}"
-        yield build_candidate(analysis, pod, rule=NAME, reason=reason, slack=reading.average)
+        yield build_candidate(analysis, pod, rule=SOFT_SLO, reason=reason, slack=reading.average)
 
 
 def _describe_node(node: str, headroom: float | None) -> str:

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.verdict.destinations import DestinationSearch, destinations
+from policies.eviction.verdict.destinations import DestinationSearch, search_destinations
 from policies.model.buoyancy import Buoyancy
 from policies.model.signals import ResourceSignal
 from policies.values.cluster import Node
@@ -41,7 +41,7 @@ def _search(
     candidate = make_candidate() if candidate is None else candidate
     nodes = [make_node(name) for name in standings] if nodes is None else nodes
     cluster = make_cluster(nodes, [candidate.pod, *pods, *residents(*(node.name for node in nodes))])
-    return destinations(candidate, make_situation(cluster, **situation), standings=standings, recovering=recovering)
+    return search_destinations(candidate, forecast_cluster(make_situation(cluster, **situation), standings, recovering))
 
 
 def _names(found: DestinationSearch) -> list[str]:

@@ -18,14 +18,22 @@ from policies.objectives.slack import (
     average_slack,
     evaluate_soft_limit,
     samples_kept,
-    slack_at_least,
-    slack_at_most,
+    slacks_of,
 )
 from policies.values.signals import Floats
 from tests.policies.buoyancy.histories import NOW, STEP, make_times
 
 FINITE = st.floats(allow_nan=False, allow_infinity=False)
 POSITIVE = st.floats(min_value=1e-6, max_value=1e9)
+ANY_TRIGGER = Trigger(below=0.0, clear_above=0.0, needed=1)
+
+
+def slack_at_most(measured: Floats, objective: float) -> Floats:
+    return slacks_of(measured, SoftLimit(objective=objective, more_is_better=False, window=0.0, trigger=ANY_TRIGGER))
+
+
+def slack_at_least(measured: Floats, objective: float) -> Floats:
+    return slacks_of(measured, SoftLimit(objective=objective, more_is_better=True, window=0.0, trigger=ANY_TRIGGER))
 
 
 def test_less_is_better() -> None:

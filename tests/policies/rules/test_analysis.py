@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 from policies.buoyancy.node_scores import score_nodes
 from policies.eviction.checks.pod import is_evictable_kind
 from policies.model.policy import Policy
+from policies.model.rules.load import BUOYANCY
 from policies.objectives.evaluation import node_slacks
 from policies.rules import analysis
 from policies.rules.analysis import SignalAnalysis, analyse_signals, arithmetic, without_departed_load
@@ -185,7 +186,7 @@ def test_every_candidate_rests_on_fresh_verified_and_lasting_trouble(raw: Raw) -
 
     for proposal in proposals(world):
         for candidate in proposal.candidates:
-            if proposal.rule == saturated_nodes.NAME:
+            if proposal.rule == BUOYANCY:
                 resource = world.contention.contested_on(candidate.node) or ""
                 row = NODES.index(candidate.node)
                 newest = raw.values[resource][row, -3:]

@@ -6,7 +6,8 @@ import pytest
 
 from descheduler.moves.evicting import draft_record
 from policies.eviction.context import EvictionContext
-from policies.eviction.verdict.destinations import destinations
+from policies.eviction.forecast import forecast_cluster
+from policies.eviction.verdict.destinations import search_destinations
 from policies.model.loading import load
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.pods import Phase, PodTerm
@@ -24,7 +25,7 @@ def test_move_for_load_does_not_leave_a_pod_that_would_have_to_follow(rules, exp
     context = EvictionContext(cluster=make_cluster(nodes("a1 a2 b1"), [cache, *web]), policy=policy, observing=False)
     candidate = replace(make_candidate(), pod=cache, node="a1", workload=None)
 
-    found = destinations(candidate, context, standings=make_standings(a1=4.6, a2=1.0, b1=1.0), recovering=["a1"])
+    found = search_destinations(candidate, forecast_cluster(context, make_standings(a1=4.6, a2=1.0, b1=1.0), ["a1"]))
 
     assert {one.node for one in found.ranked} == expected
 

@@ -7,6 +7,7 @@ from typing import Any
 from policies.model.buoyancy import Buoyancy
 from policies.model.eviction import Eviction
 from policies.model.policy import Policy
+from policies.model.rules.load import BUOYANCY
 from policies.model.scope import Selector
 from policies.model.signals import ResourceSignal, Signals
 from policies.model.slos import Slo
@@ -140,7 +141,7 @@ def make_record(pod: str = "gone", *, node: str = "n1", ago: float = 60.0, **cha
         "pod": pod,
         "namespace": "default",
         "node": node,
-        "rule": saturated_nodes.NAME,
+        "rule": BUOYANCY,
         "reason": "",
         "at": NOW - ago,
         "state": "Accepted",

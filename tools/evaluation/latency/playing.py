@@ -21,7 +21,7 @@ from evaluation.latency import arms, servers
 from evaluation.latency.clients import RequestGenerator, call, figures_of
 from evaluation.latency.priority import favoured
 from launching import cluster_objects
-from policies.rules.objectives import soft_slo
+from policies.model.rules.load import SOFT_SLO
 from policies.values.signals import Floats
 from sources.kube.custom_resources import records_path
 
@@ -51,7 +51,7 @@ def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures
             moves = len(pods.bound()) - sum(map(len, places.values()))
             rules = [one["spec"]["rule"] for one in cluster.plane.admin.items(records_path(cluster_objects.OWN))]
     others = {"moves": moves, "unserved": unserved, "quiet_slow": quiet["slow"], "quiet_p50": quiet["p50"]}
-    return {**figures_of(responses), **others, "moves_for_objective": rules.count(soft_slo.NAME)}
+    return {**figures_of(responses), **others, "moves_for_objective": rules.count(SOFT_SLO)}
 
 
 @contextmanager

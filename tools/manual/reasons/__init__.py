@@ -3,9 +3,8 @@
 from typing import Final
 
 from manual.heading import heading
-from manual.reasons import name_lists, words
+from manual.reasons import name_lists, safety_checks, words
 from manual.reasons.preset_values import with_preset_values
-from policies.eviction.checks import reference as safety_checks
 from policies.values.markdown import page
 
 _INTRODUCTION: Final = """\

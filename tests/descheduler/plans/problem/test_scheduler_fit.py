@@ -8,7 +8,8 @@ from descheduler.plans.problem.builder import build
 from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
-from policies.eviction.verdict.destinations import destinations
+from policies.eviction.forecast import forecast_cluster
+from policies.eviction.verdict.destinations import search_destinations
 from policies.model.scope import Scheduler
 from policies.plans.active_plan import PlanInForce
 from policies.plans.barriers import BarrierKind, barriers
@@ -42,7 +43,7 @@ def search(cluster, **scheduler):
     policy = situations.make_policy().model_copy(update={"scheduler": Scheduler(**scheduler)})
     standings = situations.make_standings(**{name: 4.6 if name == pod.node else 1.0 for name in cluster.nodes})
     situation = situations.make_situation(cluster, policy=policy)
-    return destinations(situations.make_candidate(pod), situation, standings=standings, recovering=())
+    return search_destinations(situations.make_candidate(pod), forecast_cluster(situation, standings, ()))
 
 
 def found(cluster, **scheduler):

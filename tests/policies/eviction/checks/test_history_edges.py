@@ -106,7 +106,9 @@ def test_just_moved(given, expected):
 
 
 def test_predecessors_are_listed_once():
-    found = history.moves_that_led_to(*scene(CIRCLE))
+    candidate, context = scene(CIRCLE)
+
+    found = history.moves_that_led_to(candidate.pod, context)
 
     assert [next(found, None) for _ in range(3)] == [*CIRCLE["records"], None]
 
@@ -167,4 +169,6 @@ def test_broken_workloads_of_one_namespace_rest_a_rule_only_there(given, expecte
 def test_an_undone_move_is_passed_over_among_the_predecessors():
     records = [make_record("first", replacement="second"), make_record("second", replacement="web-0", **REFUSED)]
 
-    assert [*history.moves_that_led_to(*scene({"records": records}))] == records[:1]
+    candidate, context = scene({"records": records})
+
+    assert history.moves_that_led_to(candidate.pod, context) == records[:1]

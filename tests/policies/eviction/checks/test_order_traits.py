@@ -5,19 +5,10 @@ import math
 import pytest
 
 from policies.eviction.checks import order
-from policies.eviction.checks.order import RefusalDuration, SafetyCheck, Trait
+from policies.eviction.checks.order import RefusalDuration, Trait
 from tests.builders import NOW
 from tests.policies.drains.cases import WEB
 from tests.policies.eviction.scenes import REPAIR, RESTART, SURGES, UNREAD, UNREADY, WEBHOOK, assert_says, cases, scene
-
-
-def test_check_is_documented_by_its_check_unless_it_has_prose():
-    def check(*_):
-        """Refuse nothing."""
-
-    checks = SafetyCheck("a", check), SafetyCheck("a", check, "Own."), SafetyCheck("a", lambda *_: None)
-
-    assert [one.prose for one in checks] == ["Refuse nothing.", "Own.", ""]
 
 
 def test_checks_are_found_by_all_given_traits():

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from policies.model.rules.load import SOFT_SLO
 from policies.rules.objectives import soft_slo
 from policies.values.evictions import Scope
 from policies.values.pods import Owner
@@ -19,7 +20,7 @@ def test_a_lasting_breach_on_a_contended_node_is_proposed() -> None:
     assert names(proposal) == ["web-0"]
     assert proposal.trouble == "p99 of Deployment default/web"
     candidate = proposal.candidates[0]
-    assert candidate.rule == soft_slo.NAME
+    assert candidate.rule == SOFT_SLO
     assert candidate.reason == "p99 is on average 20% worse than its objective, on n0 at 80% load"
     assert candidate.evidence == pytest.approx({"headroom": 0.2, "slack": -0.2, "node.cpu": 0.8})
 

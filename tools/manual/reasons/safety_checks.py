@@ -1,5 +1,6 @@
 """Renders the safety checks for docs/reference/reasons.md, from the docstrings of their functions."""
 
+import inspect
 from typing import Final
 
 from policies.eviction.checks.order import PLAN_CHECKS, SafetyCheck, Trait
@@ -34,7 +35,7 @@ def render() -> str:
 
 def _entry(check: SafetyCheck) -> list[str]:
     """Return a check's heading, meaning and advice. Paragraphs after the advice are for developers."""
-    meaning, _, rest = check.prose.partition(_ADVICE)
+    meaning, _, rest = inspect.cleandoc(check.run.__doc__ or "").partition(_ADVICE)
     advice = rest.partition("\n\n")[0]
     meaning = meaning.strip()
     has_list = "\n\n* " in meaning

@@ -2,8 +2,8 @@
 
 import pytest
 
+from manual.reasons.safety_checks import render
 from policies.eviction.checks.order import PLAN_CHECKS, SafetyCheck
-from policies.eviction.checks.reference import render
 
 
 def section_of(name: str) -> str:
@@ -31,7 +31,7 @@ def test_no_two_checks_share_a_name() -> None:
 def test_paragraphs_after_the_advice_are_left_out() -> None:
     (check,) = [check for check in PLAN_CHECKS if check.name == "pdb"]
 
-    assert "SyncFailed" in check.prose
+    assert "SyncFailed" in (check.run.__doc__ or "")
     assert "SyncFailed" not in section_of("pdb")
 
 
