@@ -251,7 +251,7 @@ def test_io_is_written_in_capitals():
 
 def test_the_rate_limits_are_counted_once_for_all_nodes(monkeypatch):
     counted = []
-    monkeypatch.setattr("policies.explain.waiting.limit_usage", lambda limit, *_, **__: counted.append(limit) or {})
+    monkeypatch.setattr("policies.explain.next_steps.limit_usage", lambda limit, *_, **__: counted.append(limit) or {})
     overloads = {f"n{number}": ACTING.overloads["node-2"] for number in range(20)}
 
     found = waits(loads={node: {"cpu": 1.2} for node in overloads}, reported=replace(ACTING, overloads=overloads))

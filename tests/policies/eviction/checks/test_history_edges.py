@@ -108,7 +108,7 @@ def test_just_moved(given, expected):
 def test_predecessors_are_listed_once():
     candidate, context = scene(CIRCLE)
 
-    found = history.moves_that_led_to(candidate.pod, context)
+    found = history.origins_of(candidate.pod, context)
 
     assert [next(found, None) for _ in range(3)] == [*CIRCLE["records"], None]
 
