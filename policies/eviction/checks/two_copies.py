@@ -33,7 +33,7 @@ from policies.eviction.checks.workers import why_service_loses_pod, why_worker_r
 from policies.eviction.checks.workload import why_gateway_misses_all, why_gateway_misses_one
 from policies.eviction.context import EvictionContext
 from policies.eviction.slow_starts import explained_start, last_start, quickest_start
-from policies.values.cluster import Pdb, Workload
+from policies.values.cluster import Workload
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, ObstacleKind, SurgeObstacle
 from policies.values.formatting import format_duration
 from policies.values.index import ClusterIndex
@@ -278,13 +278,6 @@ def why_budgets_change(pod: Pod, view: ClusterIndex) -> str | None:
     return why_selection_changes(pod, selectors.get(pod.namespace, {}))
 
 
-def why_unhealthy(pdb: Pdb) -> str | None:
-    """Return a message if a PDB would allow no eviction even with one more healthy pod."""
-    if pdb.healthy >= pdb.desired_healthy:
-        return None
-    return f"PDB {pdb} requires {pdb.desired_healthy} healthy pods but has only {pdb.healthy}"
-
-
 def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
     """Yield the conditions under which the replacement could not be told from the workload's other new pods."""
     if workload.rollout is not None:
@@ -314,7 +307,10 @@ def why_never_evicted(pod: Pod, context: EvictionContext) -> str | None:
 
 def why_budget_is_short(pod: Pod, context: EvictionContext) -> str | None:
     """Name a PDB that would refuse the eviction even with the replacement, until other pods recover."""
-    return next(filter(None, map(why_unhealthy, context.view.pdbs_of(pod))), None)
+    for pdb in context.view.pdbs_of(pod):
+        if pdb.healthy < pdb.desired_healthy:
+            return f"PDB {pdb} requires {pdb.desired_healthy} healthy pods but has only {pdb.healthy}"
+    return None
 
 
 def _forbidding_strategy(_pod: Pod, workload: Workload, _context: EvictionContext) -> str | None:
