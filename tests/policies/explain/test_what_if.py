@@ -80,7 +80,7 @@ def test_a_failed_replacement_is_lifted_by_a_new_pod_and_not_by_time():
 
 
 def test_the_effect_on_a_check_that_it_has_never_heard_of_is_found(monkeypatch):
-    night = SafetyCheck("night", lambda _, context: Refusal("night", "") if context.now < NOW + 77 else None, "")
+    night = SafetyCheck("night", lambda _, context: Refusal("night", "") if context.now < NOW + 77 else None)
     monkeypatch.setattr(evaluation, "checks_for", lambda _: (*SAFETY_CHECKS, night))
     assert leaves(make_case()) == {"77s pass": ()}
 
