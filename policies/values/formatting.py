@@ -41,11 +41,6 @@ def format_number(value: float) -> str:
     return text.rstrip("0").rstrip(".") if decimals else text
 
 
-def format_alternatives(items: list[str]) -> str:
-    """Join alternatives as a sentence does: `a, b or c`."""
-    return " or ".join(filter(None, (", ".join(items[:-1]), *items[-1:])))
-
-
 def format_share(share: float) -> str:
     """Format a fraction as a percentage: `108%`. Below 10%, one decimal is kept: `0.4%`, `6.5%`."""
     percent = round(share * 100, 1 if abs(share * 100) < _TWO_DIGITS else 0)

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Final
 
 from manual.heading import heading
-from policies.values.markdown import page, table
+from manual.markdown import page, table
 
 _VALUES: Final = Path(__file__).parents[2] / "deploy" / "chart" / "values.yaml"
 _KEY: Final = re.compile(r"(?P<indent> *)(?P<key>\w+):(?: (?P<default>.+))?")

@@ -13,7 +13,7 @@ from bayplan.exits import Exit
 from manual.commands.exit_codes import MEANINGS
 from manual.commands.options import SERVICE_OPTIONS, SHARED_OPTIONS, option_row, options_table, visible_options
 from manual.heading import heading
-from policies.values.markdown import page, table
+from manual.markdown import page, table
 
 _FOLDER: Final = Path(__file__).parent
 _UNWRAPPED: Final = "\b\n"  # click's mark for a paragraph whose lines stay as they are

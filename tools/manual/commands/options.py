@@ -6,8 +6,7 @@ from typing import Any, Final
 import click
 
 from bayplan import options
-from policies.values.formatting import format_alternatives
-from policies.values.markdown import table
+from manual.markdown import format_alternatives, table
 
 
 def visible_options(command: click.Command) -> list[click.Option]:

@@ -5,10 +5,10 @@ from typing import Final
 
 from manual.descriptions import as_list, described_constants
 from manual.heading import heading
+from manual.markdown import page
 from manual.metrics import keys, objects
 from manual.metrics.alerts import described_alerts
 from manual.metrics.exported import ExportedMetric, metrics_by_service
-from policies.values.markdown import page
 
 _INTRODUCTION: Final = """\
 This page lists what Bayplan exports to Prometheus and writes into your cluster. \

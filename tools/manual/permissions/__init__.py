@@ -14,8 +14,8 @@ from typing import Final
 from manual import comments
 from manual.heading import heading
 from manual.manifests import of_kind
+from manual.markdown import page
 from manual.permissions import rules
-from policies.values.markdown import page
 
 _INTRODUCTION: Final = """\
 This page lists the RBAC permissions of each ServiceAccount, and the admission policies that narrow them. \

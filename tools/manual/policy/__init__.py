@@ -8,9 +8,9 @@ from typing import Final
 import yaml
 
 from manual.heading import heading
+from manual.markdown import page
 from manual.policy import tables
 from policies.model.queries import PLACEHOLDERS
-from policies.values.markdown import page
 
 _FOLDER: Final = Path(__file__).parent
 

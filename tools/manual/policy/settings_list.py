@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from policies.values.formatting import format_alternatives
+from manual.markdown import format_alternatives
 
 type Schema = Mapping[str, Any]
 NAME: Final = "NAME"  # stands in a path for a key that the user chooses

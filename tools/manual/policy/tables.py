@@ -9,6 +9,7 @@ from typing import Any, Final
 
 import yaml
 
+from manual.markdown import page, table
 from manual.policy.settings_list import NAME, Schema, Setting, Values, list_settings, nested_section, type_text
 from policies.model.loading import load_preset, policy_to_dict
 from policies.model.merging import PRESET
@@ -17,7 +18,6 @@ from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.schema import default_text, json_schema
-from policies.values.markdown import page, table
 
 # What the guides and the remedies of `assess` and `doctor` ask for most, in the order of need.
 COMMON_FIELDS: Final = (

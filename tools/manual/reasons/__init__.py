@@ -3,9 +3,9 @@
 from typing import Final
 
 from manual.heading import heading
+from manual.markdown import page
 from manual.reasons import name_lists, safety_checks, words
 from manual.reasons.preset_values import with_preset_values
-from policies.values.markdown import page
 
 _INTRODUCTION: Final = """\
 Bayplan gives each decision a short reason, such as `pdb` or `no-destination`. You see it in `bayplan status`, \

@@ -3,8 +3,8 @@
 import inspect
 from typing import Final
 
+from manual.markdown import page
 from policies.eviction.checks.order import PLAN_CHECKS, SafetyCheck, Trait
-from policies.values.markdown import page
 
 _ADVICE: Final = "What to do:"
 _INTRODUCTION: Final = """\

@@ -14,6 +14,11 @@ def page(blocks: Iterable[str]) -> str:
     return "\n\n".join(block.strip("\n") for block in blocks if block) + "\n"
 
 
+def format_alternatives(items: list[str]) -> str:
+    """Join alternatives as a sentence does: `a, b or c`."""
+    return " or ".join(filter(None, (", ".join(items[:-1]), *items[-1:])))
+
+
 def _row(cells: Sequence[str]) -> str:
     one_line_cells = (" ".join(cell.split()).replace("|", r"\|") for cell in cells)
     return f"| {' | '.join(one_line_cells)} |"

@@ -1,6 +1,6 @@
 """Tables and pages in Markdown."""
 
-from policies.values.markdown import page, table
+from manual.markdown import page, table
 
 
 def test_a_cell_stays_on_its_line_and_in_its_column():
