@@ -7,21 +7,18 @@ the Service's endpoints have caught up. Then it stops accepting, and answers ope
 import contextlib
 import logging
 import os
-import re
-import select
 import selectors
 import socket
 import ssl
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from dataclasses import dataclass
-from email.utils import formatdate
-from functools import lru_cache, partial
+from functools import partial
 from operator import itemgetter
 from pathlib import Path
 from types import FrameType
-from typing import Any, Final, Protocol, cast, runtime_checkable
+from typing import Any, Final, Protocol, cast
 
 from gunicorn.app.base import BaseApplication
 from gunicorn.arbiter import Arbiter
@@ -44,32 +41,6 @@ _DRAIN: Final = 3.0
 # Seconds from SIGTERM, including draining. Background tasks stop afterwards, and the whole shutdown fits in 20 s.
 _FINISH: Final = 16
 _MEMORY: Final = Path("/dev/shm")  # noqa: S108  # gunicorn's heartbeat file; the root file system may be read-only
-# How long a thread waits for a connection's next call: more than a scheduling cycle in a large cluster.
-_LINGER_MS: Final = 250
-# At least a whole TLS record (16 KiB), so that no decrypted byte stays behind where poll() does not see it.
-_READ_SIZE: Final = 2**16
-# Exactly the request head that kube-scheduler's Go client sends. Any other goes to gunicorn's parser.
-_SCHEDULER_HEAD: Final = re.compile(
-    rb"POST (?P<path>[/\w]{1,64}) HTTP/1\.1\r\n"
-    rb"Host: [\w.:\[\]-]{1,260}\r\n"
-    rb"User-Agent: Go-http-client/1\.1\r\n"
-    rb"Content-Length: (?P<length>\d{1,9})\r\n"
-    rb"Content-Type: application/json\r\n"
-    rb"Accept-Encoding: gzip\r\n\r\n"
-)
-_REPLY_HEAD: Final = b"HTTP/1.1 200 OK\r\nDate: %b\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
-
-
-@runtime_checkable
-class DirectWebhooks(Protocol):
-    """The interface through which the server calls the webhooks directly, bypassing WSGI.
-
-    `FastPathMiddleware` implements it.
-    """
-
-    verbs: Mapping[str, str]
-    serve: Callable[[str, bytes], bytes]
-    longest: int
 
 
 class ServedApplication(Protocol):
@@ -165,12 +136,13 @@ class _Worker(ThreadWorker):
     """A gunicorn worker that drains before it exits and disconnects slow clients.
 
     A slow client holds a thread. If threads or connections run out, the client that has waited longest loses its own.
+    gunicorn's own worker sets no limit on a request or a TLS handshake, so a few stalled clients would keep
+    kube-scheduler from any answer. `test_slow_clients.py` shows each way to stall.
     """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:  # noqa: ANN401  # gunicorn's worker arguments
         super().__init__(*args, **kwargs)
         self._busy: dict[TConn, float] = {}
-        self._lingering = threading.Semaphore(self.cfg.threads // 2)  # the other threads stay free for other clients
 
     def enqueue_req(self, conn: TConn) -> None:
         """Assign a thread to a connection only once it has data to read.
@@ -187,59 +159,19 @@ class _Worker(ThreadWorker):
         self.poller.register(conn.sock, selectors.EVENT_READ, partial(self.on_pending_socket_readable, conn))
 
     def handle(self, conn: TConn) -> bool:
-        """Answer a request, and further requests that arrive soon after it on the same connection.
+        """Answer a request, and return True if the connection stays open.
 
         Raises:
             ConnectionAbortedError: the connection is closed, so gunicorn only has to forget it.
         """
         try:
-            if super().handle(conn) and self._linger(conn):
+            if super().handle(conn):
                 return True
             # This waits up to 2 s for the client. gunicorn would do it in the main thread, which all clients need.
             conn.close(graceful=True)
             raise ConnectionAbortedError
         finally:
             self._busy.pop(conn, None)
-
-    def _linger(self, conn: TConn) -> bool:
-        """Keep serving a connection if a thread can be spared; return whether to keep the connection open."""
-        webhooks = getattr(self.wsgi, "wsgi_app", None)
-        if not isinstance(webhooks, DirectWebhooks) or not self._lingering.acquire(blocking=False):
-            return True
-        try:
-            return self._serve_calls(conn, webhooks)
-        except OSError as problem:
-            _LOG.debug("lost the connection to %s: %s", conn.client, problem)
-            return False
-        finally:
-            self._lingering.release()
-
-    def _serve_calls(self, conn: TConn, webhooks: DirectWebhooks) -> bool:
-        """Answer calls in this thread until the connection is idle; return whether to keep it open.
-
-        Normally gunicorn hands the connection to its main thread and back between requests. Avoiding this shortens
-        kube-scheduler's wait.
-        """
-        unreader = cast("Any", conn.parser).unreader
-        readable = select.poll()
-        readable.register(conn.sock, select.POLLIN)
-        self._busy.pop(conn, None)  # between calls, a client is not slow
-        while (buffered := unreader.buf.getvalue()) or (self.alive and readable.poll(_LINGER_MS)):
-            self._busy[conn] = time.monotonic()
-            data = unreader.read() if buffered else conn.sock.recv(_READ_SIZE)
-            head = _SCHEDULER_HEAD.match(data)
-            verb = webhooks.verbs.get(head["path"].decode()) if head else None
-            if head and verb and self.alive and (length := int(head["length"])) <= webhooks.longest:
-                body, surplus = _read_body(conn.sock, data[head.end() :], length)
-                reply = webhooks.serve(verb, body)
-                conn.sock.sendall(_REPLY_HEAD % (_http_date(int(time.time())), len(reply)) + reply)
-                unreader.unread(surplus)
-            else:
-                unreader.unread(data)
-                if not super().handle(conn):
-                    return False
-            self._busy.pop(conn, None)
-        return True
 
     def murder_pending(self) -> None:
         """Disconnect slow clients; the main thread calls this after each event, and at least every second."""
@@ -259,7 +191,7 @@ class _Worker(ThreadWorker):
                     socket.socket.shutdown(conn.sock, socket.SHUT_RDWR)
                     self._busy.pop(conn, None)
                     _LOG.warning("closed the connection to %s: no request within %.0f s", conn.client, _SLOWEST_CLIENT)
-                elif newer >= self.cfg.threads // 2:  # the other half may be lingering
+                elif newer >= self.cfg.threads // 2:  # the other threads stay free for new calls
                     socket.socket.shutdown(conn.sock, socket.SHUT_RD)  # a request that is whole still gets its reply
 
     def handle_exit(self, sig: int, frame: FrameType | None) -> None:
@@ -268,28 +200,6 @@ class _Worker(ThreadWorker):
         timer = threading.Timer(_DRAIN, lambda: super(_Worker, self).handle_exit(sig, frame))
         timer.daemon = True
         timer.start()
-
-
-def _read_body(sock: socket.socket, start: bytes, length: int) -> tuple[bytes, bytes]:
-    """Read the rest of a body of `length` bytes, of which `start` has already been received.
-
-    Return the whole body, and any bytes that were received after its end.
-    """
-    parts = [start]
-    missing = length - len(start)
-    while missing > 0:
-        part = sock.recv(max(missing, _READ_SIZE))
-        if not part:
-            raise ConnectionAbortedError(f"connection closed with {missing} of {length} body bytes missing")
-        parts.append(part)
-        missing -= len(part)
-    data = b"".join(parts)
-    return data[:length], data[length:]
-
-
-@lru_cache(maxsize=1)
-def _http_date(second: int) -> bytes:
-    return formatdate(second, usegmt=True).encode()
 
 
 class ExtenderServer(BaseApplication):

@@ -7,9 +7,7 @@ A file in that folder changes its behaviour: `fail`, `patient` or `keep-draining
 import sys
 import time
 from collections.abc import Callable, Iterable
-from functools import partial
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 
 from gunicorn.workers import gthread
@@ -17,7 +15,6 @@ from gunicorn.workers import gthread
 from extender.http import server
 from extender.http.server import ExtenderServer, ListenerConfig
 
-LONGEST = 300_000
 PATIENT_CONNECTIONS = 50
 FOREVER = 600  # seconds that outlast any test
 
@@ -27,27 +24,23 @@ class Traced:
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
-        self.app = partial(self._answer)  # unlike a method, it takes attributes
-        self.app.wsgi_app = SimpleNamespace(
-            verbs={"/v1/filter": "filter"}, serve=lambda verb, body: f"{verb} ".encode() + body, longest=LONGEST
-        )
         self._trace("made")
 
-    def _answer(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
+    def app(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
         """Answer once the whole request is read, `/unread` before that.
 
         `/slow` waits for the file `answer`. After `/impatient`, the server hangs up on a stalled client sooner.
         """
         path = environ["PATH_INFO"]
         body = b"" if path == "/unread" else environ["wsgi.input"].read()
-        reply = b"filter " + body if path == "/v1/filter" and len(body) <= LONGEST else path.encode()
+        reply = b"filter " + body if path == "/v1/filter" else path.encode()
         if path == "/impatient":
             server._SLOWEST_CLIENT = 2.0
         if path == "/slow":
             self._trace("asked")
             while not (self._folder / "answer").exists():
                 time.sleep(0.01)
-        start_response("200 OK", [("Content-Type", "text/plain"), ("Content-Length", str(len(reply)))])
+        start_response("200 OK", [("Content-Type", "application/json"), ("Content-Length", str(len(reply)))])
         return [reply]
 
     def start(self) -> None:

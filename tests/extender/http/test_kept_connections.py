@@ -7,13 +7,8 @@ import ssl
 
 import pytest
 
-from extender.handler import ExtenderHandler
-from extender.http.app import LARGEST_BODY, create_app
-from extender.http.server import DirectWebhooks, ListenerConfig
-from extender.metrics import RequestMetrics
-from tests.extender.fakes import make_state
+from extender.http.server import ListenerConfig
 from tests.extender.http.server_process import CA, CERTIFICATE, KEY, Process
-from tests.extender.http.small_server import LONGEST
 from tests.sources.waiting import eventually
 
 
@@ -40,8 +35,8 @@ class _Caller:
         self.headers = http.client.parse_headers(self.replies)
         return self.replies.read(int(self.headers["Content-Length"]))
 
-    def is_answered_directly(self):
-        return self.ask(call()) == b"filter {}" and "Server" not in self.headers  # gunicorn would name itself
+    def is_answered(self):
+        return self.ask(call()) == b"filter {}"
 
 
 @contextlib.contextmanager
@@ -64,7 +59,7 @@ def shared_server(request, tmp_path_factory):
 def caller(shared_server):
     server, tls = shared_server
     with connect(server, tls=tls) as connected:
-        eventually(connected.is_answered_directly)
+        assert connected.is_answered()
         yield connected
 
 
@@ -75,19 +70,7 @@ def server(tmp_path):
     started.kill()
 
 
-def test_the_extender_is_called_directly_with_its_limit_metrics_and_fallback():
-    meters = RequestMetrics()
-    webhooks = create_app(ExtenderHandler(make_state()), meters).wsgi_app
-
-    reply = webhooks.serve(webhooks.verbs["/v1/filter"], b'{"Pod":null,"NodeNames":["n1"]}')
-
-    assert isinstance(webhooks, DirectWebhooks)
-    assert webhooks.longest == LARGEST_BODY
-    assert b'"NodeNames":["n1"]' in reply
-    assert meters.registry.get_sample_value("bayplan_extender_request_seconds_count", {"verb": "filter"}) == 1
-
-
-@pytest.mark.parametrize("size", [0, 1, 2**14, 2**16, LONGEST])
+@pytest.mark.parametrize("size", [0, 1, 2**14, 2**16, 300_000])
 def test_a_body_arrives_whole(caller, size):
     body = (b"0123456" * size)[:size]
 
@@ -108,10 +91,6 @@ def test_calls_sent_together_are_answered_in_order(caller):
     assert [caller.read() for _ in range(4)] == [b"filter a", b"/other", b"filter " + call(), b"filter b"]
 
 
-def test_a_body_over_the_limit_is_left_to_the_application(caller):
-    assert caller.ask(call(b"x" * (LONGEST + 1))) == b"/v1/filter"
-
-
 def test_a_body_that_the_application_ignores_is_not_taken_for_a_call(caller):
     assert caller.ask(call(call(b"inner"), path="/unread")) == b"/unread"
     assert caller.ask(call(b"next")) == b"filter next"
@@ -120,28 +99,27 @@ def test_a_body_that_the_application_ignores_is_not_taken_for_a_call(caller):
 @pytest.mark.parametrize(
     ("header", "status"), [("Connection: close", 200), ("Content-Length: 1", 400), ("Transfer-Encoding: chunked", 400)]
 )
-def test_any_further_header_is_judged_by_gunicorn(caller, header, status):
+def test_a_further_header_can_end_the_connection(caller, header, status):
     caller.ask(call(more=f"{header}\r\n"))
 
     assert (caller.status, caller.headers["Connection"]) == (status, "close")
 
 
-def test_busy_connections_leave_threads_for_others(shared_server):
+def test_more_connections_than_threads_are_kept_open(shared_server):
     server, tls = shared_server
     with contextlib.ExitStack() as stack:
         callers = []
-        for _ in range(ListenerConfig().threads):
+        for _ in range(ListenerConfig().threads + 1):
             callers.append(stack.enter_context(connect(server, tls=tls)))
             callers[-1].ask(call())  # a client that only shakes hands counts as stalled
 
-        # Each asks twice in a row, so that it would be answered directly if every connection could keep a thread.
-        eventually(lambda: not all(one.ask(call()) and one.is_answered_directly() for one in callers))
+        assert all(kept.is_answered() for kept in callers)
 
 
 @pytest.mark.slow
 def test_half_a_body_gets_no_answer_and_is_hung_up_on(server):
     with connect(server) as stalled:
-        eventually(stalled.is_answered_directly)
+        assert stalled.is_answered()
         stalled.sock.sendall(call()[:-1])
 
         assert not stalled.replies.read()
@@ -150,9 +128,9 @@ def test_half_a_body_gets_no_answer_and_is_hung_up_on(server):
 @pytest.mark.slow
 def test_a_busy_connection_is_answered_while_draining_and_then_told_to_close(server):
     with connect(server) as busy:
-        eventually(busy.is_answered_directly)
+        assert busy.is_answered()
         server.terminate()
 
-        eventually(lambda: busy.ask(call()) == b"filter {}" and busy.headers["Connection"] == "close")
+        eventually(lambda: busy.is_answered() and busy.headers["Connection"] == "close")
 
     assert server.wait() == 0
