@@ -1,4 +1,4 @@
-"""The extender's caches: pods and nodes, eviction records, the descheduler's totals and the compiled policy.
+"""The extender's caches: pods and nodes, eviction records, the descheduler's report and the compiled policy.
 
 Each kind of object has a single writer, its watch; requests only read.
 """
@@ -278,7 +278,7 @@ def _owners(record: EvictionRecord) -> set[WorkloadRef]:
 class ReportStatus:
     """The status of a DeschedulerReport.
 
-    It holds the totals, the state, the raw `lastRun` and the reason why pending pods have no plan.
+    The `totals` have names such as `refusals/pdb`. `no_plan` is the reason why pending pods have no plan.
     """
 
     totals: Mapping[str, int] = field(default_factory=dict)
@@ -311,23 +311,18 @@ class ReportStatus:
         return STALE if self.stale_at is not None and now > self.stale_at else self.state
 
 
-class ReportTotals:
-    """The newest DeschedulerReport and its totals, which have names such as `refusals/pdb`.
-
-    Each function in `listeners` is called with every new report.
-    """
+class ReportCache:
+    """The newest DeschedulerReport. Each function in `listeners` is called with every new one."""
 
     def __init__(self) -> None:
-        self.totals: Mapping[str, int] = {}
         self.status = ReportStatus()
         self.listeners: list[Callable[[ReportStatus], None]] = []
 
-    def put(self, totals: ReportStatus | Mapping[str, int]) -> None:
-        """Record a new or changed report, or only its totals."""
-        self.status = totals if isinstance(totals, ReportStatus) else ReportStatus(totals=totals)
-        self.totals = self.status.totals
+    def put(self, status: ReportStatus) -> None:
+        """Record a new or changed report."""
+        self.status = status
         for listener in self.listeners:
-            listener(self.status)
+            listener(status)
 
 
 def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
@@ -343,7 +338,7 @@ def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
         condition.get("type"): condition.get("lastTransitionTime") for condition in status.get("conditions") or ()
     }
     return ReportStatus(
-        totals=decode_totals(raw),
+        totals={str(name): int(count) for name, count in (status.get("totals") or {}).items()},
         raw=status,
         last_run=last_run,
         last_run_at=unix_seconds_or_none(last_run.get("at")),
@@ -362,16 +357,6 @@ def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
 @lru_cache(maxsize=1)  # a report changes more often than this annotation
 def _tolerances(text: str | None) -> Tolerances:
     return decode_tolerances({"metadata": {"annotations": {TOLERANCES: text}}})
-
-
-def decode_totals(raw: Mapping[str, Any]) -> Mapping[str, int]:
-    """Read the totals of a DeschedulerReport.
-
-    Raises:
-        TypeError, ValueError, AttributeError: malformed.
-    """
-    totals = (raw.get("status") or {}).get("totals") or {}
-    return {str(name): int(count) for name, count in totals.items()}
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@ It uses the same view as a real call. It records no claim or hold, so asking nev
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from typing import Any
 
 from extender.handler import ExtenderHandler
@@ -27,7 +26,7 @@ def explain(
     # Real filter calls wait for the lock, so the nodes' scores are read before it is taken.
     standings = {name: nodes.standing(name) for name in names}
     with handler.lock:
-        view = replace(handler.view(pod), gathering=handler.gathering(pod), packing=handler.packing(pod))
+        view = handler.view_with_consolidation(pod)
         answer = ask_filter(pod, names, view, standings.get)
         plan = _describe_plan(view.plan)
         promises = _describe_promises(view.plan)

@@ -55,7 +55,7 @@ class Gauges(Collector):
             self._plans,
             self._room,
             self._pinned_nodes,
-            self._records,
+            self._records_and_totals,
             self._daily_totals,
             self._descheduler,
             self._policy,
@@ -268,7 +268,7 @@ class Gauges(Collector):
             states.add_metric([str(state)], float(state == current))
         return states
 
-    def _records(self) -> Iterator[Metric]:
+    def _records_and_totals(self) -> Iterator[Metric]:
         """Export the eviction records and the descheduler's totals.
 
         The extender exports them because a descheduler run may end before Prometheus can scrape it.
@@ -289,7 +289,7 @@ class Gauges(Collector):
             "counts the moves that PDBs blocked.",
             labels=["what", "of", "result"],
         )
-        for name, count in sorted(self._memory.reports.totals.items()):
+        for name, count in sorted(self._memory.reports.status.totals.items()):
             what, of, result = (*name.split("/"), "", "")[:3]
             totals.add_metric([what, of, result], count)
         yield totals

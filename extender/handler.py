@@ -14,12 +14,12 @@ import logging
 import threading
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import AbstractContextManager
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from itertools import starmap
 from operator import itemgetter
 from typing import Any, Final, NamedTuple, Protocol
 
-from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache, PodDecoder, RecordCache
+from extender.caches import CompiledPolicy, CompiledPolicyCache, PodDecoder, RecordCache
 from extender.http.codec import Victims
 from extender.http.packed_calls import filter_packed, score_fullest, score_packed
 from extender.http.packed_names import IndexedNames, NodeTable, Scores
@@ -99,23 +99,23 @@ class HandlerState:
     records: RecordCache
     waiting_pods: WaitingPods
     clock: Clock
-    plans: PlanTracker = field(default_factory=PlanTracker)
+    plans: PlanTracker
     # Setting this event asks kube-scheduler to retry the waiting pods.
-    nudged: threading.Event = field(default_factory=threading.Event)
+    nudged: threading.Event
     # When a pod, given by UID, was first seen unschedulable. It is used if its PodScheduled condition has no time.
-    refused_at: Callable[[str], float | None] = lambda _uid: None
+    refused_at: Callable[[str], float | None]
     # The nodes where a pod would use room that `plan.keepRoom` keeps for larger pods.
-    kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
+    kept_room: Callable[[Pod], Sequence[str]]
     # Whether a pod's expected load would overload a node.
-    would_overload: Callable[[Pod, str], bool] = lambda _pod, _node: False
-    replicas: ReplicaTracker = field(default_factory=lambda: ReplicaTracker(PodAndNodeCache()))
-    siblings: SiblingTracker = field(default_factory=lambda: SiblingTracker(ReplicaTracker(PodAndNodeCache())))
-    vetoes: VetoedPods = field(default_factory=VetoedPods)
-    reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
-    detours: DetourTracker = field(default_factory=lambda: DetourTracker(PodAndNodeCache()))
-    rollbacks: OpenRollbacks = field(default_factory=OpenRollbacks)
-    pins: PinTracker | None = None
-    node_objects: Mapping[str, Node] = field(default_factory=dict)
+    would_overload: Callable[[Pod, str], bool]
+    replicas: ReplicaTracker
+    siblings: SiblingTracker
+    vetoes: VetoedPods
+    reservations: ReservationTracker
+    detours: DetourTracker
+    rollbacks: OpenRollbacks
+    pins: PinTracker
+    node_objects: Mapping[str, Node]
 
 
 class PreferredScores(NamedTuple):
@@ -157,8 +157,7 @@ class ExtenderHandler:
             return decision, None
         # The names of a large request stay packed in its bytes, since making thousands of strings is slow.
         if isinstance(names, IndexedNames) and (packed := filter_packed(pod, names, view, state.nodes.table)):
-            whole_decision, checked_part = packed
-            return whole_decision, checked_part
+            return packed
         return decide_filter(pod, names, view), None
 
     def _record_claims(
@@ -210,24 +209,22 @@ class ExtenderHandler:
     def gather(self, pod: Pod, names: Collection[str]) -> PreferredScores | None:
         """Score the nodes for a pod that can never move. Return None for other pods, or without consolidation."""
         pins = self._state.pins
-        if pins is None or pins.index is None or self._state.compiled_policies.current.scope.exemption(pod):
+        if pins.index is None or self._state.compiled_policies.current.scope.exemption(pod):
             return None
         gathering = pins.gathering(pod)
-        return None if gathering is None else self._favour(pod, names, pins, gathering=gathering)
+        return None if gathering is None else self._favour(pod, names, gathering=gathering)
 
     def pack(self, pod: Pod, names: Collection[str]) -> PreferredScores | None:
         """Score the nodes so that a pod is packed. Return None for an exempt pod, or if no pod is packed."""
-        pins = self._state.pins
-        packing = self.packing(pod)
-        if pins is None or packing is None or self._state.compiled_policies.current.scope.exemption(pod):
+        packing = self._state.pins.packing(pod)
+        if packing is None or self._state.compiled_policies.current.scope.exemption(pod):
             return None
-        return self._favour(pod, names, pins, packing=packing)
+        return self._favour(pod, names, packing=packing)
 
     def _favour(
         self,
         pod: Pod,
         names: Collection[str],
-        pins: PinTracker,
         *,
         gathering: Gathering | None = None,
         packing: Packing | None = None,
@@ -242,16 +239,13 @@ class ExtenderHandler:
                 chosen = [*names][scores.index(CHOSEN_SCORE)] if CHOSEN_SCORE in scores else None
                 preferred = PreferredScores(scores, chosen)
         if preferred.node is not None:
-            pins.chose(pod, preferred.node, now=self._state.clock.monotonic())
+            self._state.pins.chose(pod, preferred.node, now=self._state.clock.monotonic())
         return preferred
 
-    def gathering(self, pod: Pod) -> Gathering | None:
-        """Return what is known about pinned nodes if the pod can never move, without recording anything."""
-        return None if self._state.pins is None else self._state.pins.gathering(pod)
-
-    def packing(self, pod: Pod) -> Packing | None:
-        """Return how full the nodes are if new pods are packed, without recording anything."""
-        return None if self._state.pins is None else self._state.pins.packing(pod)
+    def view_with_consolidation(self, pod: Pod) -> PlacementView:
+        """Return `view` with all that consolidation wishes for the pod, without recording anything."""
+        pins = self._state.pins
+        return replace(self.view(pod), gathering=pins.gathering(pod), packing=pins.packing(pod))
 
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""

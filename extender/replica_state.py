@@ -1,7 +1,7 @@
 """A replica's in-memory state, and the dispatcher that applies watch events to it."""
 
 import threading
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any, Final
 
 from extender.caches import (
@@ -9,7 +9,8 @@ from extender.caches import (
     CompiledPolicyCache,
     PodAndNodeCache,
     RecordCache,
-    ReportTotals,
+    ReportCache,
+    ReportStatus,
     decode_report,
 )
 from extender.metrics import RequestMetrics
@@ -37,51 +38,30 @@ from sources.runtime import Clock
 REPORTS: Final = "deschedulerreports"
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
 class ReplicaState:
     """The in-memory state of an extender replica.
 
     The `nudged` event is set when waiting pods might now be schedulable and should be retried.
     """
 
-    compiled_policies: CompiledPolicyCache
-    cache: PodAndNodeCache
-    scores: NodeScoreCache
-    plans: PlanTracker
-    nudged: threading.Event
-    records: RecordCache = field(default_factory=RecordCache)
-    reports: ReportTotals = field(default_factory=ReportTotals)
-    waiting_pods: WaitingPods = field(default_factory=WaitingPods)
-    vetoes: VetoedPods = field(default_factory=VetoedPods)
-    metrics: RequestMetrics = field(default_factory=RequestMetrics)
-    rollbacks: OpenRollbacks = field(default_factory=OpenRollbacks)
-    room: RoomTracker = field(init=False)
-    reservations: ReservationTracker = field(init=False)
-    detours: DetourTracker = field(init=False)
-    pins: PinTracker = field(init=False)
-    replicas: ReplicaTracker = field(init=False)
-    siblings: SiblingTracker = field(init=False)
-
-    def __post_init__(self) -> None:
-        """Create the trackers that read this replica's caches."""
-        object.__setattr__(self, "detours", DetourTracker(self.cache))
-        object.__setattr__(self, "reservations", ReservationTracker(self.cache))
-        object.__setattr__(self, "replicas", ReplicaTracker(self.cache))
-        object.__setattr__(self, "siblings", SiblingTracker(self.replicas))
-        object.__setattr__(self, "pins", PinTracker(self.cache, self.compiled_policies))
-        object.__setattr__(
-            self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.scores.ratings.left_out)
-        )
-
-    @staticmethod
-    def under(compiled: CompiledPolicy) -> ReplicaState:
-        """Return the initial state of a replica under this policy."""
-        compiled_policies = CompiledPolicyCache(compiled)
-        cache = PodAndNodeCache()
-        nudged = threading.Event()
-        scores = NodeScoreCache(cache, compiled_policies, freed=nudged)
-        plans = PlanTracker(cache, nudged=nudged)
-        return ReplicaState(compiled_policies=compiled_policies, cache=cache, scores=scores, plans=plans, nudged=nudged)
+    def __init__(self, compiled: CompiledPolicy) -> None:
+        self.compiled_policies = CompiledPolicyCache(compiled)
+        self.cache = PodAndNodeCache()
+        self.nudged = threading.Event()
+        self.scores = NodeScoreCache(self.cache, self.compiled_policies, freed=self.nudged)
+        self.plans = PlanTracker(self.cache, nudged=self.nudged)
+        self.records = RecordCache()
+        self.reports = ReportCache()
+        self.waiting_pods = WaitingPods()
+        self.vetoes = VetoedPods()
+        self.metrics = RequestMetrics()
+        self.rollbacks = OpenRollbacks()
+        self.room = RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.scores.ratings.left_out)
+        self.reservations = ReservationTracker(self.cache)
+        self.detours = DetourTracker(self.cache)
+        self.pins = PinTracker(self.cache, self.compiled_policies)
+        self.replicas = ReplicaTracker(self.cache)
+        self.siblings = SiblingTracker(self.replicas)
 
 
 def watched_kinds(namespace: str, pods: WatchedKind[Pod] = LEAN_PODS) -> tuple[WatchedKind[Any], ...]:
@@ -103,7 +83,7 @@ class WatchDispatcher:
         if change.kind == cluster.PODS:
             self._pod(change.before, change.after)
         elif change.kind == cluster.NODES:
-            self._node(change.before, change.after)
+            self._node((change.after or change.before).name, change.after)
         elif change.kind == cluster.RECORDS:
             self._record(change.before, change.after)
         elif change.kind == cluster.SLOTS:
@@ -113,7 +93,7 @@ class WatchDispatcher:
         elif change.kind == cluster.LEASES:
             self.memory.plans.leader(change.after, now=self.clock.monotonic())
         elif change.kind == REPORTS:
-            self.memory.reports.put(change.after or {})
+            self.memory.reports.put(change.after or ReportStatus())
             self.memory.scores.tolerances = self.memory.reports.status.tolerances
 
     def _pod(self, before: Pod | None, after: Pod | None) -> None:
@@ -142,19 +122,15 @@ class WatchDispatcher:
             if before is None or before.node is None:
                 self.memory.reservations.pod_settled(settled)
 
-    def _node(self, before: Node | None, after: Node | None) -> None:
-        if after is not None:
-            self.memory.cache.nodes[after.name] = after
-            self.memory.plans.node(after.name, after)
-            self.memory.room.node_changed(after.name)
-            self.memory.pins.node_changed(after.name)
-            self.memory.detours.preferences.node_changed(after.name)
-        elif before is not None:
-            self.memory.cache.nodes.pop(before.name, None)
-            self.memory.plans.node(before.name, None)
-            self.memory.room.node_changed(before.name)
-            self.memory.pins.node_changed(before.name)
-            self.memory.detours.preferences.node_changed(before.name)
+    def _node(self, name: str, node: Node | None) -> None:
+        if node is None:
+            self.memory.cache.nodes.pop(name, None)
+        else:
+            self.memory.cache.nodes[name] = node
+        self.memory.plans.node(name, node)
+        self.memory.room.node_changed(name)
+        self.memory.pins.node_changed(name)
+        self.memory.detours.preferences.node_changed(name)
 
     def _record(self, before: EvictionRecord | None, after: EvictionRecord | None) -> None:
         self.memory.rollbacks.heard(before, after, now=self.clock.now())

@@ -101,7 +101,7 @@ class ExtenderService:
         self._deps = deps
         self._draining = threading.Event()
         self.health = Health(deps.clock)
-        self.memory = ReplicaState.under(self._compile(deps.policy_file.current))
+        self.memory = ReplicaState(self._compile(deps.policy_file.current))
         self._clock = ServerTime(deps.clock)
         self._api = TimedApi(deps.api, self._clock)
 
@@ -256,7 +256,7 @@ class ExtenderService:
             return None
         own_pod = (deps.namespace, deps.identity)
         return SchedulerLease(
-            self._api, deps.scheduler_lease, own_pod=own_pod, clock=deps.clock, on_handover=self._standby.use
+            self._api, deps.scheduler_lease, own_pod=own_pod, clock=deps.clock, on_leader_change=self._standby.use
         )
 
     def _make_poller(self) -> Poller:

@@ -71,11 +71,6 @@ class NodeDemand:
         """Share of time in which some task waits for a CPU (PSI `some`)."""
         return min(1.0, max(0.0, _WAITING_SLOPE * (self.cpu - _WAITING_FROM)))
 
-    @property
-    def misses(self) -> float:
-        """The fraction of memory loads that miss the cache."""
-        return _MISSES + _CROWDED * self.cache**2
-
     def latency(self, idle: float, curve: str | None = None) -> float:
         """Return the latency of a service that takes `idle` seconds on an idle node.
 
@@ -129,7 +124,7 @@ def cpu_pressure(demand: Floats) -> Floats:
 
 
 def cache_misses(demand: Floats) -> Floats:
-    """Return `NodeDemand.misses` for many nodes or pods, given their demand as a share of the cache."""
+    """Return the fraction of memory loads that miss the cache, given each demand as a share of the cache."""
     return _MISSES + _CROWDED * demand**2
 
 

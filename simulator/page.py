@@ -193,7 +193,7 @@ class _PassiveReplica:
 
     def __init__(self, cluster: SimulatedCluster, compiled: CompiledPolicy) -> None:
         self._clock = clock = cluster.clock
-        self.memory = ReplicaState.under(compiled)
+        self.memory = ReplicaState(compiled)
         cache = self.memory.cache
         # Do not watch the plan slot: this replica polls too rarely to see renewals and would warn that they stopped.
         kinds = tuple(kind for kind in watched_kinds(OWN) if kind.name != SLOTS)

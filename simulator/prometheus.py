@@ -43,9 +43,7 @@ from simulator.loads import (
     contention,
 )
 from simulator.memory import WORKING_SET, MemoryModel, is_working_set
-from simulator.samples import RunningPod as RunningPod  # noqa: PLC0414  # callers import it from here
-from simulator.samples import RunningPods, Samples, ScrapeTargets
-from simulator.samples import running as running  # noqa: PLC0414  # the same
+from simulator.samples import RunningPod, RunningPods, Samples, ScrapeTargets
 from simulator.workers import InProcessWorker, Respond, received_policy
 from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span

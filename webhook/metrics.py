@@ -5,7 +5,6 @@ from typing import Final
 
 from prometheus_client import CollectorRegistry, Counter, Histogram, ProcessCollector
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
-from prometheus_client.registry import Collector
 
 from webhook.reviewer import Reviewer
 from webhook.tls import ServerTls
@@ -30,7 +29,7 @@ class WebhookMetrics:
         )
 
 
-class StateCollector(Collector):
+class StateCollector:
     """What is read at each scrape."""
 
     def __init__(self, tls: ServerTls, path: str, reviewer: Reviewer, is_ready: Callable[[], bool]) -> None:

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import partial
 from typing import Final
 
 from policies.values.steering import CONFIGURATION
@@ -33,7 +32,7 @@ DRAINS: Final = Route(
     kinds=("Eviction",),
     configuration=f"{_REGISTRATIONS}/validatingwebhookconfigurations/bayplan-drains",
     certificates="bayplan-webhook-tls",
-    reviewer=partial(EvictionReviewer, defers=True),
+    reviewer=EvictionReviewer,
 )
 STEERING: Final = Route(
     path="/pods",

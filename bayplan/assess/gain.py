@@ -17,11 +17,12 @@ from policies.buoyancy.saturation import Flags
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
+from policies.values.gains import HOT
 from policies.values.resources import CPU, MEMORY, PODS
 from policies.values.signals import Floats
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.history import ClusterHistory, Indices, fill_gaps
-from simulator.estimate.outcome import HOT, estimate
+from simulator.estimate.outcome import estimate
 from simulator.estimate.overload import OverloadStrategy
 from sources.signals.past_use import FINEST_STEP, NodeUse, PodUse, UseSource, capacity, in_base_units
 

@@ -10,10 +10,10 @@ import numpy as np
 
 from policies.model.workload_names import measured_name_of_pod
 from policies.values.cluster import Cluster, WorkloadRef
+from policies.values.gains import HOT
 from policies.values.pods import Pod
 from policies.values.signals import Floats
 from policies.values.workload_kinds import CRON_JOB, JOB
-from simulator.estimate.outcome import HOT
 from sources.signals.past_use import NodeUse, UseSource, in_base_units
 
 _MOMENTS: Final = 3  # of a node's overload, at which its causes are looked up

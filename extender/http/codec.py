@@ -22,7 +22,6 @@ from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.decode.pods import decode_lean_pod
 
 _NO_PRIORITIES: Final[Mapping[str, int]] = {}
-_TEXT: Final = frozenset({str})
 _FEW: Final = 2  # `itemgetter` with a single key does not return a tuple
 _NEXT_HOST: Final = ',{"Host":"'
 _NAMES_BEGIN = b',"NodeNames":["'
@@ -313,16 +312,6 @@ def _read_victims(victims: object) -> Victims | None:
     violations = victims.get("NumPDBViolations") or 0
     if not isinstance(pods, list) or type(violations) is not int:
         return None
-    try:
-        uids = [pod["UID"] for pod in pods]
-    except KeyError, TypeError:  # full pod objects, or unreadable ones
-        return _read_whole(pods, violations)
-    if (len(uids) == 1 and type(uids[0]) is str) or {*map(type, uids)} <= _TEXT:
-        return Victims(tuple(uids), violations, _NO_PRIORITIES)
-    return _read_whole(pods, violations)
-
-
-def _read_whole(pods: list[object], violations: int) -> Victims | None:
     read = [_uid_and_priority(pod) for pod in pods]
     if any(uid is None for uid, _ in read):
         return None

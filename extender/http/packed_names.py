@@ -18,7 +18,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.buoyancy.ranking import UNRANKED, Ratings, RiskRanking
-from policies.values.pods import Pod
 
 type Indexes = NDArray[np.intp]
 type Hashes = NDArray[np.uint64]
@@ -164,12 +163,9 @@ class NodeTable:
             self._scores[row] = UNRATED if score is None else score
             self._overloaded[row] = overloaded
 
-    def scores_of(self, names: IndexedNames, pod: Pod | None = None) -> Scores:
-        """Return the score of each name, or `UNRATED`. If nodes are ranked, they are for `pod` without siblings."""
-        if pod is None or (known := self._ranking) is None:
-            return self._scores.take(self._rows(names))
-        ranking, rows = known
-        return ranking.scores(pod, rows.take(self._rows(names)))
+    def scores_of(self, names: IndexedNames) -> Scores:
+        """Return the score of each name, or `UNRATED`."""
+        return self._scores.take(self._rows(names))
 
     def ranked(self, names: IndexedNames, ranking: RiskRanking | None) -> tuple[Indexes, Flags] | None:
         """Return each name's row in a ranking and whether it is overloaded; None if the table has another ranking."""

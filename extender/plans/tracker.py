@@ -17,7 +17,7 @@ from typing import Any, Final, NamedTuple
 
 from extender.caches import PodAndNodeCache
 from extender.plans.active_plan import ActivePlan, ClaimTracker, Omission, OmissionTracker
-from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList
+from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList, named_if_few
 from policies.placement.filter import FilterDecision
 from policies.placement.filter_reasons import Reason
 from policies.plans.active_plan import ObeyedPlan, PlanInForce
@@ -161,9 +161,9 @@ class PlanTracker:
             self._claiming.put(pod.uid, plan_view.claim({*decision.passed}, now=now))
         # A planned pod that was refused the other nodes for their load still waits for its planned one.
         if plan_view is not None and (decision.kept_waiting or (plan_view.planned and not decision.passed)):
-            kept = plan_view.kept_by_claims(decision.refused.get(Reason.RESERVED, ()))
+            kept = named_if_few(plan_view.kept_by_claims(decision.refused.get(Reason.RESERVED, ())))
             held = Reason.HELD in decision.refused
-            wait = PlanWait.of(now, held=held, claimed=kept, pod=pod, kind=plan_view.kind, plan_uid=plan_view.plan.uid)
+            wait = PlanWait(at=now, held=held, claimed=kept, pod=pod, kind=plan_view.kind, plan_uid=plan_view.plan.uid)
             self.waiting.put(pod.uid, wait)
             self._refused = _Refusal(pod.uid, plan_view.plan.version, now, plan_view.planned)
             self._retry_if_omitted(plan_view, pod, offered=len(decision.refused.get(Reason.PLANNED, ())), now=now)

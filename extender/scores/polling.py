@@ -188,20 +188,15 @@ class SignalExpirer:
         return max(_SHORTEST, min(EAGER, self._scores.expires() - self._clock.now()))
 
 
-type Addresses = Mapping[str, tuple[str, ...]]
-
-
 @dataclass(frozen=True, slots=True)
 class SignalReadRequest:
     """A request to the reader process for the signal values at a given time.
 
-    `nodes` holds what has changed since the last request. `addresses` replaces all nodes by ones that have nothing but
-    addresses, and so no shares of allocatable. A child's first request has what its predecessors `kept`.
+    `nodes` holds what has changed since the last request. A child's first request has what its predecessors `kept`.
     """
 
     at: float
-    addresses: Addresses | None = None
-    nodes: NodeChanges | None = None
+    nodes: NodeChanges
     kept: Mapping[str, bytes] | None = None
 
 
@@ -300,7 +295,7 @@ class SignalSourceConfig:
 def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources]:
     """Return a function that opens a policy's signal sources.
 
-    `api` is used for metrics-server and the kubelets. objectives always come from Prometheus.
+    `api` is used for metrics-server and the kubelets. Objectives always come from Prometheus.
     """
     past = UsagePast()
 

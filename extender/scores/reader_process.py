@@ -10,7 +10,7 @@ from contextlib import closing, suppress
 from functools import partial
 from multiprocessing.connection import Connection
 
-from extender.scores.polling import Addresses, SignalReadRequest
+from extender.scores.polling import SignalReadRequest
 from policies.model.loading import load
 from policies.values.cluster import Node
 from policies.values.signals import SignalHistory
@@ -20,21 +20,6 @@ from sources.signals.stores import ParentStore, StoringReader
 from sources.workers import ParentLine, parent_connection
 
 
-class KnownNodes:
-    """The nodes that the parent last sent."""
-
-    def __init__(self) -> None:
-        self.nodes: Mapping[str, Node] = {}
-
-    def take(self, addresses: Addresses) -> None:
-        """Replace the nodes by ones that have nothing but addresses."""
-        self.nodes = {name: Node(name=name, addresses=found) for name, found in addresses.items()}
-
-    def __call__(self) -> Inventory:
-        """Return the inventory of nodes to measure."""
-        return Inventory(nodes=self.nodes)
-
-
 class ReadServer:
     """Answers read requests with a reader of the nodes that they have told of."""
 
@@ -42,17 +27,14 @@ class ReadServer:
         self, open_reader: Callable[[InventoryProvider], OpenReader], *, parent: ParentLine | None = None
     ) -> None:
         self._parent = parent
-        self._known = KnownNodes()
-        self._reader = open_reader(self._known)
+        self._nodes: Mapping[str, Node] = {}
+        self._reader = open_reader(lambda: Inventory(nodes=self._nodes))
 
     def respond(self, request: SignalReadRequest) -> SignalHistory:
         """Apply what a request says about nodes, and read the signals."""
         if request.kept is not None and self._parent is not None and isinstance(self._reader, StoringReader):
             self._reader.keep_in(ParentStore(request.kept, self._parent.keep))
-        if request.addresses is not None:
-            self._known.take(request.addresses)
-        if request.nodes is not None:
-            self._known.nodes = request.nodes.applied_to(self._known.nodes)
+        self._nodes = request.nodes.applied_to(self._nodes)
         return self._reader.latest(request.at)
 
     def close(self) -> None:

@@ -69,17 +69,17 @@ class Standby:
 class SchedulerLease:
     """Watches the leader election of the kube-scheduler that runs in this replica's pod.
 
-    `on_handover` is called when the leader changes, or may be about to.
+    `on_leader_change` is called when the leader changes, or may be about to.
     """
 
     def __init__(
-        self, api: KubeApi, name: str, *, own_pod: tuple[str, str], clock: Clock, on_handover: Callable[[], None]
+        self, api: KubeApi, name: str, *, own_pod: tuple[str, str], clock: Clock, on_leader_change: Callable[[], None]
     ) -> None:
         self._namespace = own_pod[0]
         self._hosts = {own_pod[1], socket.gethostname()}
         self._name = name
         self._clock = clock
-        self._on_handover = on_handover
+        self._on_leader_change = on_leader_change
         self._elsewhere_until = -math.inf
         select = {"fieldSelector": f"metadata.name={name}"}
         kind = WatchedKind(name="leases", path=leases_path(self._namespace), decode=_decode, key=by_name, select=select)
@@ -90,11 +90,11 @@ class SchedulerLease:
         return self._clock.monotonic() < self._elsewhere_until
 
     def pod_changed(self, before: Pod | None, after: Pod | None) -> None:
-        """Expect a handover when a scheduler's pod comes or is told to go."""
+        """Expect a new leader when a scheduler's pod comes or is told to go."""
         if after is None or after.namespace != self._namespace or after.labels.get(_COMPONENT) != "scheduler":
             return
         if before is None or before.terminating != after.terminating:
-            self._on_handover()
+            self._on_leader_change()
 
     def _renewed(self) -> None:
         holder, duration, _ = self.reflector.get(self._name) or ("", 0.0, "")
@@ -104,7 +104,7 @@ class SchedulerLease:
             self._elsewhere_until = self._clock.monotonic() + duration * 0.4
         else:
             self._elsewhere_until = -math.inf
-            self._on_handover()
+            self._on_leader_change()
 
 
 def _decode(raw: Mapping[str, Any]) -> tuple[str, float, str]:

@@ -107,19 +107,10 @@ class PlanWait:
     kind: PodKind | None = None
     plan_uid: str = ""
 
-    @staticmethod
-    def of(
-        at: float,
-        *,
-        held: bool,
-        claimed: Collection[str],
-        pod: Pod | None = None,
-        kind: PodKind | None = None,
-        plan_uid: str = "",
-    ) -> PlanWait:
-        """Create the record, omitting the claimed nodes if there are too many, to bound its memory."""
-        named = frozenset(claimed) if len(claimed) <= _MOST_NODES else None
-        return PlanWait(at=at, pod=pod, held=held, claimed=named, kind=kind, plan_uid=plan_uid)
+
+def named_if_few(nodes: Collection[str]) -> frozenset[str] | None:
+    """Return nodes as `PlanWait.claimed` holds them, which is None if there are too many."""
+    return frozenset(nodes) if len(nodes) <= _MOST_NODES else None
 
 
 class PlanWaitList:

@@ -82,7 +82,7 @@ class VetoWaker:
     def _ask_ability(self, now: float) -> None:
         permitted = may(self._api, verb="patch", group="", resource="pods", subresource="status")
         if permitted:
-            # The right of `extender.nominate` may look cluster-wide, but a fence keeps it from some pods in scope.
+            # The right of `extender.nominate` may look cluster-wide, but an admission policy exempts some pods.
             # Only a scheduler's account, which may also bind pods, can wake them all.
             permitted = may(self._api, verb="create", group="", resource="pods", subresource="binding")
         if permitted is None:

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from policies.values.resources import LabelSelector, Operator
-from simulator.controllers.workloads import kind_named
-from simulator.kube.objects import Raw, ServedKind, seconds
-from simulator.kube.store import Key, Store, StoreChange, controller_of, key_of, selector_of
+from simulator.kube.objects import Raw, ServedKind, kind_named, seconds
+from simulator.kube.store import Key, Store, StoreChange, controller_of, key_of
 from simulator.kube.writes import PDBS, PODS, Writer, is_ready
+from sources.kube.decode.fields import label_selector
 
 _DELETION_TIMEOUT: Final = 120.0  # DeletionTimeout: when a granted eviction that never happened expires
 _SCALABLE: Final = {kind.name: kind for kind in map(kind_named, ("deployments", "replicasets", "statefulsets"))}
@@ -135,7 +135,7 @@ class _BudgetIndex:
     def _put_budget(self, pdb: Raw) -> None:
         key = key_of(pdb)
         if key not in self.budgets:
-            budget = self.budgets[key] = _Budget(selector_of(pdb["spec"].get("selector")))
+            budget = self.budgets[key] = _Budget(label_selector(pdb["spec"].get("selector")))
             for label in budget.labels(key[0]):
                 self._budgets[label].add(key)
                 for pod in (self._store.get(PODS, name) for name in self._pods.get(label, ())):

@@ -4,8 +4,8 @@ from typing import Final
 
 from policies.plans.node_bound_pods import tied_node
 from simulator.controllers.standard import NODES
-from simulator.controllers.workloads import active, kind_named, owned, pod_from
-from simulator.kube.objects import Raw, merged
+from simulator.controllers.workloads import active, owned, pod_from
+from simulator.kube.objects import Raw, kind_named, merged
 from simulator.kube.store import StoreChange, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, is_ready
 from sources.kube.decode.pods import decode_pod

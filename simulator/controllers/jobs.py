@@ -3,12 +3,12 @@
 from dataclasses import dataclass, field
 from typing import Final
 
-from simulator.controllers.workloads import active, kind_named, object_to_reconcile, owned, pod_from
-from simulator.kube.objects import Raw, timestamp
+from simulator.controllers.workloads import active, object_to_reconcile, owned, pod_from
+from simulator.kube.objects import Raw, kind_named, timestamp
 from simulator.kube.store import Key, StoreChange, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer
 
-JOBS: Final = kind_named("jobs", "batch")
+JOBS: Final = kind_named("jobs")
 _FIRST_BACK_OFF: Final = 10.0
 _LONGEST_BACK_OFF: Final = 600.0
 

@@ -4,8 +4,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from policies.values.resources import total
-from simulator.controllers.workloads import kind_named
-from simulator.kube.objects import Raw, merged
+from simulator.kube.objects import Raw, kind_named, merged
 from simulator.kube.store import Key, StoreChange, key_of
 from simulator.kube.writes import PODS, Writer, with_condition
 from sources.kube.decode.fields import resources
@@ -61,7 +60,7 @@ def _judge(pod: Raw, writer: Writer) -> None:
 def _why_not_granted(pod: Raw, writer: Writer) -> str | None:
     name = pod["spec"]["nodeName"]
     wanted = pod_requests(pod["spec"], {})
-    node = writer.store.get(kind_named("nodes", ""), ("", name))
+    node = writer.store.get(kind_named("nodes"), ("", name))
     room = resources(node["status"]["allocatable"] if node else None)
     if wanted.lacking(room):
         return "Infeasible"

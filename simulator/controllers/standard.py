@@ -4,7 +4,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Final
 
-from simulator.controllers.budgets import DisruptionController as DisruptionController  # noqa: PLC0414  # for callers
+from simulator.controllers.budgets import DisruptionController
 from simulator.controllers.jobs import Jobs
 from simulator.controllers.resizes import DeferredResizes
 from simulator.controllers.workloads import (
@@ -12,15 +12,14 @@ from simulator.controllers.workloads import (
     GarbageCollectorController,
     ReplicaSets,
     StatefulSets,
-    kind_named,
 )
-from simulator.kube.objects import Raw, timestamp
+from simulator.kube.objects import Raw, kind_named, timestamp
 from simulator.kube.quotas import QUOTAS, quota_use
 from simulator.kube.server import SimulatedController
 from simulator.kube.store import Key, StoreChange, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
 
-NODES: Final = kind_named("nodes", "")
+NODES: Final = kind_named("nodes")
 _UNREACHABLE: Final = "node.kubernetes.io/unreachable"
 _MONITOR_GRACE: Final = 50.0  # NodeMonitorGracePeriod
 _SANDBOX_RETRY: Final = 15.0

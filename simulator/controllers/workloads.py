@@ -11,18 +11,14 @@ from policies.values.surges import TEMPLATE_HASH
 from simulator.controllers.ranking import in_deletion_order
 from simulator.controllers.replicas import REVISION, OwnedPods, ReplicaCounts, is_active, template_hash
 from simulator.controllers.rollouts import count_of, grown_size, recreates, shrunk_sizes, size_of
-from simulator.kube.objects import KINDS, Failure, Raw, ServedKind
-from simulator.kube.store import Store, StoreChange, controller_of, key_of, selector_of
+from simulator.kube.objects import KINDS, Failure, Raw, ServedKind, kind_named
+from simulator.kube.store import Store, StoreChange, controller_of, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
+from sources.kube.decode.fields import label_selector
 
 _REPOSITORY: Final = "registry.invalid/main"
 IMAGE: Final = f"{_REPOSITORY}:1.0.0"
 """The image of a simulated workload. Its tag does not float."""
-
-
-def kind_named(plural: str, group: str = "apps") -> ServedKind:
-    """Look up a kind by its plural name."""
-    return next(kind for kind in KINDS if kind.plural == plural and kind.group == group)
 
 
 def owned(store: Store, kind: ServedKind, owner: Raw) -> list[Raw]:
@@ -196,7 +192,7 @@ def _adopter(seen: Raw, writer: Writer) -> Raw | None:
     if not template_hash(labels):
         return None
     for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]):
-        selector = selector_of(replica_set["spec"]["selector"]) if _hash_selected(replica_set) else None
+        selector = label_selector(replica_set["spec"]["selector"]) if _hash_selected(replica_set) else None
         if selector is not None and selector.matches(labels):
             _set_reference(pod, replica_set, writer, controls=True)
             return replica_set

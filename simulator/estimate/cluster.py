@@ -103,11 +103,6 @@ class ModelCluster:
         room: Flags = np.asarray((history.requests[pods][..., None, :] <= self.free + TOLERANCE).all(axis=-1))
         return room if history.allowed is None else room & history.allowed[history.workload[pods]]
 
-    def apart(self, pods: Indices) -> Flags:
-        """Return for each pod (rows) the nodes that have no pod of its workload."""
-        empty: Flags = self.siblings[self.history.workload[pods]] == 0
-        return empty
-
     def sum_by_node(self, rows: Floats) -> Floats:
         """Return the sum of the pods' rows on each node."""
         width = rows.shape[1]

@@ -6,24 +6,22 @@ from typing import Final
 import numpy as np
 
 from policies.buoyancy.saturation import TOLERANCE
-from policies.values import gains
+from policies.values.gains import HOT
 from policies.values.signals import Floats
 from simulator.estimate.cluster import NOWHERE, ModelCluster, Move, Strategy
 from simulator.estimate.history import ClusterHistory
 
-HOT: Final = gains.HOT
 DAY: Final = 86400.0
 _JUDGED_FOR: Final = 6 * 3600.0  # seconds after a move in which it may prove useful
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Estimate:
-    """The result of one run. Shares are from 0 to 1, and a node is hot while its demand is above 90%.
+    """The result of one run. Shares are from 0 to 1, and a node is overloaded while its demand is above 90%.
 
     Attributes:
-        hot_pod_time: the share of all pod time that was spent on hot nodes. Crowding the large pods on a few nodes
-            lowers it too, so read it together with `excess`.
-        hot_node_time: the share of all node time in which nodes were hot.
+        hot_pod_time: the share of all pod time that was spent on overloaded nodes. Crowding the large pods on a few
+            nodes lowers it too, so read it together with `excess`.
         excess: the share of all demand that was above 90% of its node.
         unavoidable_excess: `excess` if load could be spread perfectly evenly. Only more capacity removes it.
         moves: every eviction.
@@ -34,7 +32,6 @@ class Estimate:
     """
 
     hot_pod_time: float
-    hot_node_time: float
     excess: float
     unavoidable_excess: float
     moves: tuple[Move, ...]
@@ -56,7 +53,6 @@ def estimate(history: ClusterHistory, strategy: Strategy, *, seed: int = 0) -> E
     landed = [move.destination == move.checked for move in moves if move.checked != NOWHERE]
     return Estimate(
         hot_pod_time=float(np.take_along_axis(demand > HOT, places, axis=1).mean()),
-        hot_node_time=float((demand > HOT).mean()),
         excess=float((_above(demand) @ cluster.cores).sum() / total),
         unavoidable_excess=float(np.maximum(cores - HOT * cluster.cores.sum(), 0).sum() / total),
         moves=tuple(moves),

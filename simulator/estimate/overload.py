@@ -35,20 +35,20 @@ class OverloadStrategy(ExtenderStrategy):
         self._expected: tuple[Floats, Floats] | None = None  # of pods and of nodes, computed when first needed
 
     def act(self, cluster: ModelCluster) -> None:
-        """Give each hot node one move if any pays, the busiest node first."""
+        """Give each saturated node one move if any pays, the busiest node first."""
         checks = self._checks = self._checks or ModelChecks(cluster, self.policy.eviction)
         self._expected = None
-        hot = np.flatnonzero(self.sources(cluster))
-        if not len(hot) or expected_overload.is_cluster_overloaded(self._nodes(cluster)):
+        sources = np.flatnonzero(self.sources(cluster))
+        if not len(sources) or expected_overload.is_cluster_overloaded(self._nodes(cluster)):
             return
-        for source in hot[np.argsort(-cluster.load[hot], kind="stable")].tolist():
+        for source in sources[np.argsort(-cluster.load[sources], kind="stable")].tolist():
             recent = len(checks.moves_within(expected_overload.PRICE_WINDOW))
             price = expected_overload.move_price(self.model, recent_moves=recent, pods=len(cluster.node))
             pods = self._worth_moving(cluster, source, price=price)
             self._move(cluster, source, checks.evictable(pods), price=price)
 
     def sources(self, cluster: ModelCluster) -> Flags:
-        """Return the nodes that may give pods: those that are hot now."""
+        """Return the nodes that may give pods: those that are saturated now."""
         return self.saturated(cluster)
 
     def forecast(self, cluster: ModelCluster) -> tuple[Floats, Floats]:

@@ -268,17 +268,13 @@ def kind_of(raw: dict[str, object]) -> ServedKind:
     return _BY_NAME[named]
 
 
+@lru_cache(maxsize=10_000)
 def parse_path(path: str) -> Target:
     """Parse a request path.
 
     Raises:
         Failure: 404 if no API is registered for the path.
     """
-    return _parsed(path)
-
-
-@lru_cache(maxsize=10_000)
-def _parsed(path: str) -> Target:
     parts = path.strip("/").split("/")
     group, version, rest = _split(parts, path)
     namespace = None

@@ -154,9 +154,9 @@ class SimulatedController(Protocol):
 class ApiServer:
     """An in-memory API server, usable as a `KubeApi` for the user `test`. Use `connect` for other users.
 
-    `controllers` see every change in order, either before the call that made it returns or `reaction_time` simulated
-    seconds later. `skew` offsets the server's wall clock (Date header, creation times) from `clock`. For the users in
-    `share_lists`, list calls return the stored objects instead of copies. These objects must not be modified.
+    `controllers` see every change in order, before the call that made it returns. `skew` offsets the server's wall
+    clock (Date header, creation times) from `clock`. For the users in `share_lists`, list calls return the stored
+    objects instead of copies. These objects must not be modified.
     """
 
     def __init__(
@@ -164,7 +164,6 @@ class ApiServer:
         clock: ManualClock | None = None,
         *,
         controllers: tuple[SimulatedController, ...] = (),
-        reaction_time: float = 0.0,
         share_lists: Container[str] = (),
     ) -> None:
         self.clock = clock or ManualClock()
@@ -182,7 +181,6 @@ class ApiServer:
         self.admit_eviction = self._router.admit_eviction
         self.watches = Watches(store=self._store, clock=self.clock, changed=self._changed)
         self._controllers = controllers
-        self._reaction_time = reaction_time
         self._unseen: deque[StoreChange] = deque()
         self._store.listeners.append(self._unseen.append)
         self._closed = False
@@ -377,14 +375,8 @@ class ApiServer:
         while self._unseen and not self._admitting:
             change = self._unseen.popleft()
             for controller in self._controllers:
-                self._react(controller, change)
+                controller.react(change, self._writer)
         self._changed.notify_all()
-
-    def _react(self, controller: SimulatedController, change: StoreChange) -> None:
-        if self._reaction_time:
-            self._later(self._reaction_time, lambda: controller.react(change, self._writer))
-        else:
-            controller.react(change, self._writer)
 
     def _later(self, seconds: float, action: Callable[[], None]) -> None:
         def act() -> None:

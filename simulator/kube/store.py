@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
 from operator import itemgetter
-from typing import Any, Final, Protocol, cast
+from typing import Final, Protocol, cast
 
 from policies.values.resources import LabelSelector, Operator, Requirement
 from simulator.kube.objects import KINDS, Raw, ServedKind, Target, bad_request, copied, expired, timestamp
@@ -233,26 +233,6 @@ def _requirement(text: str) -> Requirement:
     if text.startswith("!"):
         return Requirement(text[1:], Operator.DOES_NOT_EXIST)
     return Requirement(text, Operator.EXISTS)
-
-
-def selector_of(raw: Raw | None) -> LabelSelector | None:
-    """Parse an object's `selector`. An absent selector gives None, which matches nothing."""
-    if raw is None:
-        return None
-    equal = [Requirement(key, Operator.IN, (value,)) for key, value in raw.get("matchLabels", {}).items()]
-    listed = [
-        Requirement(entry["key"], Operator(entry["operator"]), tuple(entry.get("values") or ()))
-        for entry in raw.get("matchExpressions", ())
-    ]
-    return LabelSelector((*equal, *listed))
-
-
-def field_value(raw: Raw, path: str) -> Any:  # noqa: ANN401  # any JSON value
-    """Return the value at the path `a.b.c`, or None if any part is missing."""
-    value: Any = raw
-    for part in path.split("."):
-        value = value.get(part) if isinstance(value, dict) else None
-    return value
 
 
 def parse_fields(text: str, kind: ServedKind) -> ObjectPredicate:

@@ -8,7 +8,6 @@ from dataclasses import dataclass, field, replace
 
 from simulator.kube.enrolment import enrol
 from simulator.kube.objects import (
-    KINDS,
     Failure,
     FailureCause,
     Raw,
@@ -16,6 +15,7 @@ from simulator.kube.objects import (
     bad_request,
     conflict,
     invalid,
+    kind_named,
     merged,
     not_found,
     seconds,
@@ -23,22 +23,23 @@ from simulator.kube.objects import (
 )
 from simulator.kube.quotas import check_quotas
 from simulator.kube.steering import steer
-from simulator.kube.store import Key, Store, key_of, selector_of
+from simulator.kube.store import Key, Store, key_of
+from sources.kube.decode.fields import label_selector
 from sources.runtime import Clock
 
-_PRIORITY_CLASSES = next(kind for kind in KINDS if kind.plural == "priorityclasses")
+_PRIORITY_CLASSES = kind_named("priorityclasses")
 _POD_DEFAULTS: Raw = {
     "schedulerName": "default-scheduler",
     "terminationGracePeriodSeconds": 30,
     "restartPolicy": "Always",
 }
 _BUILT_IN_PRIORITIES = {"system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000}
-NAMESPACES = next(kind for kind in KINDS if kind.plural == "namespaces")
-PODS = next(kind for kind in KINDS if kind.plural == "pods" and not kind.group)
+NAMESPACES = kind_named("namespaces")
+PODS = kind_named("pods")
 ENDED = ("Succeeded", "Failed")
 _GATED = {"reason": "SchedulingGated", "message": "Scheduling is blocked due to non-empty scheduling gates"}
 _SERVER_OWNED = ("uid", "creationTimestamp", "generation", "deletionTimestamp", "deletionGracePeriodSeconds")
-PDBS = next(kind for kind in KINDS if kind.plural == "poddisruptionbudgets")
+PDBS = kind_named("poddisruptionbudgets")
 _LARGEST_DISRUPTED = 2000  # MaxDisruptedPodSize
 TWO_PDBS = "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support."
 REFUSED = "Cannot evict pod as it would violate the pod's disruption budget."
@@ -390,7 +391,7 @@ def matching_pdbs(writer: Writer, pod: Raw) -> list[Raw]:
     labels = pod["metadata"].get("labels") or {}
     found = []
     for pdb in writer.store.all(PDBS, pod["metadata"]["namespace"]):
-        selector = selector_of(pdb["spec"].get("selector"))
+        selector = label_selector(pdb["spec"].get("selector"))
         if selector is not None and selector.matches(labels):
             found.append(pdb)
     return found

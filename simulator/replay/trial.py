@@ -17,7 +17,8 @@ from policies.values.enrolment import Enrolment
 from policies.values.formatting import format_count
 from policies.values.pods import Pod
 from simulator.cluster import SimulatedCluster
-from simulator.controllers.standard import DisruptionController, Kubelets
+from simulator.controllers.budgets import DisruptionController
+from simulator.controllers.standard import Kubelets
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged, timestamp
 from simulator.replay.controller import ReplayController

@@ -18,18 +18,19 @@ from policies.values.pods import Pod
 from policies.values.resources import milli, whole
 from simulator import cluster, loads
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
+from simulator.controllers.budgets import DisruptionController
 from simulator.controllers.daemons import ScheduledDaemonSets
 from simulator.controllers.jobs import JOBS, Jobs
-from simulator.controllers.standard import DisruptionController, Kubelets
+from simulator.controllers.standard import Kubelets
 from simulator.controllers.workloads import Deployments, ReplicaSets, StatefulSets, active
 from simulator.kube.objects import Raw, merged
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.memory import MemoryEnforcer, MemoryGrowth, MemoryModel, MemoryProfile, is_working_set
 from simulator.preset_changes import describe_changes
-from simulator.prometheus import contentions, running
+from simulator.prometheus import contentions
+from simulator.samples import running
 from simulator.scenarios.devices import DeviceDriver
 from simulator.scenarios.drains import ScenarioDrains
-from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
 from simulator.scenarios.nodes import NodeChanges, describe_change
 from simulator.scenarios.objectives import describe_unreadable_objectives
@@ -41,6 +42,7 @@ from simulator.scenarios.objects import (
     populate,
     resize_pods,
 )
+from simulator.scenarios.shortfalls import ShortfallMeter
 from simulator.shards import Shard, Shards
 from simulator.trials.outcome import selection_warnings
 from sources.kube.decode.pods import decode_pod
@@ -122,9 +124,9 @@ class ScenarioTrial:
         self._nodes = NodeChanges(self.cluster.server, self.cluster.clock)
         if any(event.change_node for event in scenario.events):
             self.measures["misplacedPodSeconds"] = 0.0
-        self._gaps = GapMeter(self.cluster.clock)
+        self._shortfalls = ShortfallMeter(self.cluster.clock)
         workloads = _ProbeBlindDeployments(), _NumberingReplicaSets(), StatefulSets(), Jobs()
-        controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._gaps
+        controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._shortfalls
         driver = DeviceDriver(scenario.nodes.devices)
         self.cluster.server.replace_controllers(*controllers, driver, self.cluster.kube_scheduler)
         if any(event.daemon_set for event in scenario.events):
@@ -133,8 +135,8 @@ class ScenarioTrial:
             self.measures["deferredResizePodSeconds"] = 0.0
         populate(self.cluster.server, scenario, policy)
         self.cluster.run(_WARM_UP + max(workload.readiness.after for workload in scenario.workloads))
-        self._gaps.take()
-        self._gaps.take_downtime()
+        self._shortfalls.take()
+        self._shortfalls.take_downtime()
         self._shards = Shards(self.cluster)
         self._drains = ScenarioDrains(self.cluster.server)
         if downtime or scenario.has_drains:
@@ -281,9 +283,9 @@ class ScenarioTrial:
         nodes = contentions(pods, [self.cluster.loads.of(pod.name, pod.app, now) for pod in pods], self.cluster.machine)
         saturated = sum(max(demand.cpu, demand.cache, demand.bandwidth) > 1 for demand in nodes.values())
         self.measures["oversubscribedNodeSeconds"] += seconds * saturated
-        self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
+        self.measures["belowWantedWorkloadSeconds"] += self._shortfalls.take()
         if "noReadyPodWorkloadSeconds" in self.measures:
-            self.measures["noReadyPodWorkloadSeconds"] += self._gaps.take_downtime()
+            self.measures["noReadyPodWorkloadSeconds"] += self._shortfalls.take_downtime()
         if self._scenario.has_drains:
             self.measures |= self._drains.measure()
         if self._enforcer is not None:

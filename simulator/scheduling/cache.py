@@ -18,10 +18,10 @@ from policies.values.pods import Pod, PodTerm
 from policies.values.resources import LabelSelector, Operator, Requirement
 from simulator.controllers.standard import NODES
 from simulator.kube.objects import Raw, kind_named
-from simulator.kube.store import Key, StoreChange, key_of, selector_of
+from simulator.kube.store import Key, StoreChange, key_of
 from simulator.kube.writes import ENDED, NAMESPACES, PDBS
 from simulator.scheduling.pods import PodInfo, PreemptionPdb, read_budget, read_pod
-from sources.kube.decode.fields import labels_of
+from sources.kube.decode.fields import label_selector, labels_of
 from sources.kube.decode.objects import (
     decode_claim,
     decode_csi_driver,
@@ -212,7 +212,7 @@ class SchedulerOccupancy(Occupancy):
 
     def _carry(self, info: PodInfo, row: int, sign: int) -> None:
         terms = [(term, _HARD_AFFINITY_WEIGHT) for term in info.pod.constraints.affinity]
-        for key in (*terms, *((term, weight) for weight, term in info.wishes.pods)):
+        for key in (*terms, *((term, weight) for weight, term in info.preferences.pods)):
             assert self._carried is not None  # noqa: S101  # checked by both callers
             if key not in self._carried:
                 self._carried[key] = np.zeros(len(self.rows.nodes), np.int64)
@@ -229,7 +229,7 @@ def _namespace_labels(raw: Raw) -> dict[str, str]:
 
 @dataclass(slots=True)
 class Cache:
-    """Nodes, pods and related objects. `raw_nodes` holds full Node objects for extenders that need them."""
+    """Nodes, pods and related objects. `raw_nodes` holds the full Node objects, which the autoscaler reads."""
 
     _standing: SchedulerOccupancy
     raw_nodes: dict[str, Raw] = field(default_factory=dict)
@@ -331,7 +331,7 @@ class Cache:
         if gone:
             self._owners.pop(key, None)
         elif key not in self._owners:  # selectors are immutable, so the frequent status updates are skipped
-            selector = selector_of(raw["spec"].get("selector"))
+            selector = label_selector(raw["spec"].get("selector"))
             self._owners[key] = () if selector is None else selector.requirements
 
     def _take_other(self, store: str, raw: Raw, decode: Callable[[Raw], Any], *, gone: bool) -> None:

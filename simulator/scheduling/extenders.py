@@ -1,14 +1,14 @@
 """Calls to scheduler extenders, encoded and interpreted as by kube-scheduler's `HTTPExtender`.
 
-An `Extender` takes and returns the bytes of the protocol (`k8s.io/kube-scheduler/extender/v1`, with Go's field names).
-`WsgiExtender` calls a WSGI application in this process, such as that of `extender.http.app.create_app`.
+A `WsgiExtender` takes and returns the bytes of the protocol (`k8s.io/kube-scheduler/extender/v1`, with Go's field
+names). It calls a WSGI application in this process, such as that of `extender.http.app.create_app`.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from io import BytesIO
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import TYPE_CHECKING, Any, Final
 
 import numpy as np
 import orjson
@@ -37,51 +37,19 @@ class ExtenderError(Exception):
         self.seconds = seconds
 
 
-class Extender(Protocol):
-    """An entry in the `extenders` list of a KubeSchedulerConfiguration, with methods to call that extender.
-
-    `verbs` lists which of filter, prioritize and preempt are configured. With `managed_resources` it is called only for
-    pods that request or limit one of them. With `node_cache_capable` requests carry names and UIDs instead of whole
-    objects. A call raises `ExtenderError` unless it gets status 200 in time. `latency` is the virtual time a call
-    takes, during which the scheduler is blocked.
-    """
-
-    name: str
-    verbs: frozenset[str]
-    weight: int
-    managed_resources: frozenset[str]
-    ignorable: bool
-    node_cache_capable: bool
-    latency: float
-
-    def filter(self, body: bytes) -> bytes:
-        """Answer ExtenderArgs with an ExtenderFilterResult."""
-        ...
-
-    def prioritize(self, body: bytes) -> bytes:
-        """Answer ExtenderArgs with a HostPriorityList."""
-        ...
-
-    def preempt(self, body: bytes) -> bytes:
-        """Answer ExtenderPreemptionArgs with an ExtenderPreemptionResult."""
-        ...
-
-
 @dataclass(kw_only=True)
 class WsgiExtender:
-    """An extender that is a WSGI application in this process; the defaults are those of `deploy/`.
+    """An entry in the `extenders` list of a KubeSchedulerConfiguration, with `nodeCacheCapable: true`.
 
-    A call times out if `latency` exceeds `timeout`. While `down` is set, every call fails at once.
+    A call raises `ExtenderError` unless it gets status 200 in time. `latency` is the virtual time that a call takes,
+    during which the scheduler is blocked. While `down` is set, every call fails at once.
     """
 
     app: WSGIApplication
     name: str = "http://bayplan-extender/v1"
-    path: str = "/v1/"
     verbs: frozenset[str] = frozenset({"filter", "prioritize", "preempt"})
     weight: int = 1
-    managed_resources: frozenset[str] = frozenset()
     ignorable: bool = True
-    node_cache_capable: bool = True
     latency: float = 0.0
     timeout: float = TIMEOUT
     down: bool = False
@@ -111,7 +79,7 @@ class WsgiExtender:
         def start(code: str, _headers: object, _problem: object = None) -> Any:  # noqa: ANN401  # `write` is never used
             status.append(code)
 
-        reply = b"".join(self.app(_environ(self.path + verb, body), start))
+        reply = b"".join(self.app(_environ(f"/v1/{verb}", body), start))
         if not status[0].startswith("200 "):
             raise ExtenderError(f"failed {verb} with extender at URL {self.name}/{verb}, code {status[0][:3]}")
         return reply
@@ -141,7 +109,7 @@ def _environ(path: str, body: bytes) -> dict[str, Any]:
 class ExtenderChain:
     """A scheduler's extenders, in order. `waited` is the total time spent waiting for their responses."""
 
-    def __init__(self, extenders: Sequence[Extender], cache: Cache) -> None:
+    def __init__(self, extenders: Sequence[WsgiExtender], cache: Cache) -> None:
         self._extenders = tuple(extenders)
         self._cache = cache
         self.waited = 0.0
@@ -153,7 +121,7 @@ class ExtenderChain:
             ExtenderError: an extender that is not `ignorable` returned no usable response.
         """
         rows = self._cache.standing.rows
-        for extender in self._asked("filter", info):
+        for extender in self._asked("filter"):
             if not found.open.any():
                 return
             names = self._names(np.flatnonzero(found.open))
@@ -172,8 +140,8 @@ class ExtenderChain:
         """Return the sum of the extenders' weighted scores, on the plugins' scale. A failed call adds nothing."""
         rows = self._cache.standing.rows.row
         total = np.zeros(len(rows), np.int64)
-        for extender in self._asked("prioritize", info):
-            body = self._args(extender, info, self._names(chosen))
+        for extender in self._asked("prioritize"):
+            body = _args(info, self._names(chosen))
             try:
                 reply = self._read(extender, "prioritize", extender.prioritize(body))
             except ExtenderError as problem:
@@ -190,7 +158,7 @@ class ExtenderChain:
         Raises:
             ExtenderError: an extender that is not `ignorable` returned no usable response.
         """
-        for extender in self._asked("preempt", info):
+        for extender in self._asked("preempt"):
             reply = self._try(extender, partial(self._ask_preempt, info, candidates))
             if reply is not None:
                 candidates = reply
@@ -198,10 +166,10 @@ class ExtenderChain:
                 break
         return candidates
 
-    def _asked(self, verb: str, info: PodInfo) -> Iterator[Extender]:
-        return (extender for extender in self._extenders if verb in extender.verbs and _interested(extender, info))
+    def _asked(self, verb: str) -> Iterator[WsgiExtender]:
+        return (extender for extender in self._extenders if verb in extender.verbs)
 
-    def _try[T](self, extender: Extender, ask: Callable[[Extender], T]) -> T | None:
+    def _try[T](self, extender: WsgiExtender, ask: Callable[[WsgiExtender], T]) -> T | None:
         """Return the result of a call, or None if it fails and the extender is ignorable."""
         try:
             return ask(extender)
@@ -212,17 +180,13 @@ class ExtenderChain:
             raise
 
     def _ask_filter(
-        self, info: PodInfo, names: Sequence[str], extender: Extender
+        self, info: PodInfo, names: Sequence[str], extender: WsgiExtender
     ) -> tuple[Sequence[str], Mapping[str, str], Mapping[str, str]]:
         """Call an extender's filter verb (`HTTPExtender.Filter`)."""
-        reply = self._read(extender, "filter", extender.filter(self._args(extender, info, names)))
+        reply = self._read(extender, "filter", extender.filter(_args(info, names)))
         if reply.get("Error"):
             raise ExtenderError(reply["Error"])
-        kept: Sequence[str] = ()
-        if extender.node_cache_capable and reply.get("NodeNames") is not None:
-            kept = reply["NodeNames"]
-        elif reply.get("Nodes") is not None:
-            kept = [node["metadata"]["name"] for node in reply["Nodes"].get("items") or ()]
+        kept: Sequence[str] = reply.get("NodeNames") or ()
         known = {*names}
         strange = next((name for name in kept if name not in known), None)
         if strange is not None:
@@ -231,16 +195,11 @@ class ExtenderChain:
         return kept, reply.get("FailedNodes") or {}, reply.get("FailedAndUnresolvableNodes") or {}
 
     def _ask_preempt(
-        self, info: PodInfo, candidates: Sequence[DryRunCandidate], extender: Extender
+        self, info: PodInfo, candidates: Sequence[DryRunCandidate], extender: WsgiExtender
     ) -> list[DryRunCandidate]:
         """Call an extender's preempt verb (`HTTPExtender.ProcessPreemption`)."""
-        capable = extender.node_cache_capable
-        given = {candidate.node: _victims(candidate, whole=not capable) for candidate in candidates}
-        args = {
-            "Pod": _plain(info.raw),
-            "NodeNameToVictims": None if capable else given,
-            "NodeNameToMetaVictims": given if capable else None,
-        }
+        given = {candidate.node: _victims(candidate) for candidate in candidates}
+        args = {"Pod": _plain(info.raw), "NodeNameToVictims": None, "NodeNameToMetaVictims": given}
         reply = self._read(extender, "preempt", extender.preempt(orjson.dumps(args)))
         left = [
             DryRunCandidate(node, self._named(extender, node, victims), victims.get("NumPDBViolations") or 0)
@@ -251,7 +210,7 @@ class ExtenderChain:
                 raise ExtenderError(f'expected at least one victim pod on node "{candidate.node}"')
         return [candidate for candidate in left if candidate.victims]
 
-    def _named(self, extender: Extender, node: str, victims: Raw) -> tuple[PodInfo, ...]:
+    def _named(self, extender: WsgiExtender, node: str, victims: Raw) -> tuple[PodInfo, ...]:
         there = {resident.uid: resident for resident in self._cache.standing.residents(node)}
         for victim in victims.get("Pods") or ():
             uid = victim["UID"]
@@ -260,18 +219,11 @@ class ExtenderChain:
                 raise ExtenderError(f"extender: {extender.name} {why}")
         return tuple(there[victim["UID"]] for victim in victims.get("Pods") or ())
 
-    def _args(self, extender: Extender, info: PodInfo, names: Sequence[str]) -> bytes:
-        """Encode ExtenderArgs."""
-        if extender.node_cache_capable:
-            return orjson.dumps({"Pod": _plain(info.raw), "Nodes": None, "NodeNames": names})
-        items = [_plain(self._cache.raw_nodes[name]) for name in names]
-        return orjson.dumps({"Pod": _plain(info.raw), "Nodes": {"metadata": {}, "items": items}, "NodeNames": None})
-
     def _names(self, chosen: FeasibleRows) -> list[str]:
         nodes = self._cache.standing.rows.nodes
         return [nodes[row].name for row in chosen.tolist()]
 
-    def _read(self, extender: Extender, verb: str, reply: bytes) -> Any:  # noqa: ANN401  # any JSON value
+    def _read(self, extender: WsgiExtender, verb: str, reply: bytes) -> Any:  # noqa: ANN401  # any JSON value
         self.waited += extender.latency
         try:
             return orjson.loads(reply)
@@ -279,18 +231,13 @@ class ExtenderChain:
             raise ExtenderError(f"{extender.name}/{verb}: {problem}") from problem
 
 
-def _interested(extender: Extender, info: PodInfo) -> bool:
-    """Return whether an extender is called for a pod (`HTTPExtender.IsInterested`)."""
-    spec = info.raw["spec"]
-    return not extender.managed_resources or any(
-        not extender.managed_resources.isdisjoint((container.get("resources") or {}).get(kind) or ())
-        for container in (*spec["containers"], *(spec.get("initContainers") or ()))
-        for kind in ("requests", "limits")
-    )
+def _args(info: PodInfo, names: Sequence[str]) -> bytes:
+    """Encode ExtenderArgs."""
+    return orjson.dumps({"Pod": _plain(info.raw), "Nodes": None, "NodeNames": names})
 
 
-def _victims(candidate: DryRunCandidate, *, whole: bool) -> Raw:
-    pods = [_plain(victim.raw) if whole else {"UID": victim.uid} for victim in candidate.victims]
+def _victims(candidate: DryRunCandidate) -> Raw:
+    pods = [{"UID": victim.uid} for victim in candidate.victims]
     return {"Pods": pods, "NumPDBViolations": candidate.violations}
 
 

@@ -7,7 +7,7 @@ A rejection that preemption cannot fix (UnschedulableAndUnresolvable) is called 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Protocol
+from typing import Final
 
 import numpy as np
 
@@ -208,20 +208,8 @@ class FilterRejection:
     lasting: bool
 
 
-class NodeTrial(Protocol):
-    """A test of whether a pod fits one node while other pods are removed and restored."""
-
-    def take(self, info: PodInfo) -> None:
-        """Remove a pod from the node."""
-        ...
-
-    def give(self, info: PodInfo) -> None:
-        """Add a pod back to the node."""
-        ...
-
-    def refusal(self) -> FilterRejection | None:
-        """Return why the pod does not fit the node's current state, or None (`RunFilterPluginsWithNominatedPods`)."""
-        ...
+type NodeTrial = ResourcesTrial | AllFiltersTrial
+"""A test of whether a pod fits one node while other pods come and go (`RunFilterPluginsWithNominatedPods`)."""
 
 
 def node_trial(info: PodInfo, node: str, standing: SchedulerOccupancy, nominated: Sequence[PodInfo]) -> NodeTrial:

@@ -1,31 +1,19 @@
 """The scheduler's per-pod state: requests and preferences, PDB accounting for preemption, and nominations."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, Final
+from typing import Final
 
-from policies.values.pods import Pod, PodTerm, SpreadConstraint
-from policies.values.resources import CPU, MEMORY, LabelSelector, NodeSelectorTerm, Resources
+from policies.values.pods import Pod, Preferences
+from policies.values.resources import CPU, MEMORY, LabelSelector, Resources
 from simulator.kube.objects import Raw
-from simulator.kube.store import selector_of
-from sources.kube.decode.fields import DecodeCache, node_terms, pod_constraints
+from sources.kube.decode.fields import label_selector, pod_constraints
 from sources.kube.decode.pods import decode_pod
 from sources.kube.decode.requests import pod_requests
 
-_REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
-_PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 # The request assumed in scoring for a container without one (schedutil.DefaultMilliCPURequest and
 # DefaultMemoryRequest).
 _LEAST_COUNTED: Final = {CPU: "100m", MEMORY: str(200 * 2**20)}
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class SoftConstraints:
-    """A pod's soft constraints, which affect only scores. Anti-affinity weights are negative."""
-
-    spread: tuple[SpreadConstraint, ...] = ()
-    nodes: tuple[tuple[int, NodeSelectorTerm], ...] = ()
-    pods: tuple[tuple[int, PodTerm], ...] = ()
 
 
 @dataclass(slots=True, eq=False)
@@ -38,7 +26,7 @@ class PodInfo:
     pod: Pod
     raw: Raw
     counted: Resources
-    wishes: SoftConstraints
+    preferences: Preferences
 
     @property
     def uid(self) -> str:
@@ -55,12 +43,9 @@ def read_pod(raw: Raw) -> PodInfo:
     """Decode a pod, including its soft constraints."""
     pod = decode_pod(raw)
     spec = raw["spec"]
-    wishes = _NO_SOFT_CONSTRAINTS
-    if spec.get("affinity") or spec.get("topologySpreadConstraints"):
-        wishes = _SOFT_CONSTRAINTS.of(
-            spec.get("affinity"), spec.get("topologySpreadConstraints"), pod.namespace, pod.labels
-        )
-    return PodInfo(pod, raw, _counted(spec, raw.get("status") or {}, pod.requests), wishes)
+    # `decode_pod` drops the preference that the steering webhook has added, but kube-scheduler follows it.
+    preferences = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels).preferences
+    return PodInfo(pod, raw, _counted(spec, raw.get("status") or {}, pod.requests), preferences or Preferences())
 
 
 def _counted(spec: Raw, status: Raw, requests: Resources) -> Resources:
@@ -78,43 +63,6 @@ def _counted(spec: Raw, status: Raw, requests: Resources) -> Resources:
 def _filled(container: Raw) -> Raw:
     resources = container.get("resources") or {}
     return container | {"resources": resources | {"requests": _LEAST_COUNTED | (resources.get("requests") or {})}}
-
-
-def _read_soft_constraints(
-    affinity: Raw | None, spread: list[Raw] | None, namespace: str, labels: Mapping[str, str]
-) -> SoftConstraints:
-    """Decode a pod's soft constraints. They have the same shape as hard constraints, so the same decoders are used."""
-    affinity = affinity or {}
-    soft = [
-        constraint | {"whenUnsatisfiable": "DoNotSchedule"}
-        for constraint in spread or ()
-        if constraint.get("whenUnsatisfiable") == "ScheduleAnyway"
-    ]
-
-    def read(more: Raw) -> Any:  # noqa: ANN401  # constraints
-        return pod_constraints({"containers": []} | more, namespace=namespace, labels=labels)
-
-    def terms(kind: str, sign: int) -> Iterable[tuple[int, PodTerm]]:
-        for weighted in (affinity.get(kind) or {}).get(_PREFERRED) or ():
-            found = read({"affinity": {"podAffinity": {_REQUIRED: [weighted["podAffinityTerm"]]}}})
-            yield sign * int(weighted["weight"]), found.affinity[0]
-
-    nodes = (affinity.get("nodeAffinity") or {}).get(_PREFERRED) or ()
-    return SoftConstraints(
-        spread=read({"topologySpreadConstraints": soft}).spread,
-        nodes=tuple((int(weighted["weight"]), _node_term(weighted["preference"])) for weighted in nodes),
-        pods=(*terms("podAffinity", 1), *terms("podAntiAffinity", -1)),
-    )
-
-
-def _node_term(raw: Raw) -> NodeSelectorTerm:
-    terms = node_terms({"nodeSelectorTerms": [raw]})
-    assert terms is not None  # noqa: S101  # one term was given
-    return terms[0]
-
-
-_NO_SOFT_CONSTRAINTS: Final = SoftConstraints()
-_SOFT_CONSTRAINTS: Final = DecodeCache(_read_soft_constraints)
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,7 +90,7 @@ def read_budget(raw: Raw) -> PreemptionPdb:
     status = raw.get("status") or {}
     return PreemptionPdb(
         namespace=raw["metadata"]["namespace"],
-        selector=selector_of(raw["spec"].get("selector")) or LabelSelector(),
+        selector=label_selector(raw["spec"].get("selector")) or LabelSelector(),
         allowed=int(status.get("disruptionsAllowed") or 0),
         disrupted=frozenset(status.get("disruptedPods") or ()),
     )

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Final
 
-from policies.feasibility.node_filters import host_ports_conflict, tolerated
+from policies.feasibility.node_filters import host_ports_conflict, matches_node_affinity, tolerated
 from policies.values.cluster import Node
 from policies.values.pods import Pod
 from simulator.scheduling.cache import ClusterEventKind, Event
@@ -56,11 +56,7 @@ def _untainted(pod: Pod, node: Node) -> bool:
 
 
 def _wanted(pod: Pod, node: Node) -> bool:
-    constraints = pod.constraints
-    terms = constraints.node_terms
-    return all(node.labels.get(key) == value for key, value in constraints.node_selector) and (
-        terms is None or any(term.matches(node.labels, node.name) for term in terms)
-    )
+    return matches_node_affinity(pod.constraints, node)
 
 
 def _roomier(pod: Pod, event: Event) -> bool:

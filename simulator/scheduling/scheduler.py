@@ -16,7 +16,7 @@ from simulator.kube.store import StoreChange, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
 from simulator.scheduling.cache import Cache, ClusterEventKind, Event, has_ended, read_bound
 from simulator.scheduling.devices import DeviceAllocator
-from simulator.scheduling.extenders import Extender, ExtenderChain, ExtenderError
+from simulator.scheduling.extenders import ExtenderChain, ExtenderError, WsgiExtender
 from simulator.scheduling.filters import NO_NODES, Diagnosis, diagnose, fit_error, node_trial
 from simulator.scheduling.pods import Nominations, PodInfo, read_pod
 from simulator.scheduling.preemption import PREEMPTED, PostFilterResult, Preemption
@@ -42,7 +42,7 @@ class KubeScheduler:
         server: ApiServer,
         *,
         name: str = "default-scheduler",
-        extenders: Sequence[Extender] = (),
+        extenders: Sequence[WsgiExtender] = (),
         preemption: bool = True,
         seed: int = 0,
         other_names: Sequence[str] = (),

@@ -37,7 +37,7 @@ def spread_scores(
     By default, a pod without constraints is spread over hosts and zones, away from pods that match `siblings`.
     """
     explicit = info.spreads_explicitly
-    constraints = info.wishes.spread if explicit else _defaults(siblings)
+    constraints = info.preferences.spread if explicit else _defaults(siblings)
     if not constraints:
         return np.zeros(len(chosen), np.int64)
     pod = replace(info.pod, constraints=replace(info.pod.constraints, spread=constraints if explicit else ()))
@@ -87,7 +87,7 @@ def affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: Feasibl
     This counts the pod's own preferred terms, and the terms of bound pods that select the pod.
     """
     sums = np.zeros(len(chosen), np.int64)
-    for weight, term in info.wishes.pods:
+    for weight, term in info.preferences.pods:
         rows = np.array([standing.row_of(other) for other in standing.crowd.matching(term)], np.intp)
         sums += weight * _shared(np.bincount(rows, minlength=len(standing.rows.nodes)), term, standing, chosen)
     for term, weight, carriers in standing.carried():
@@ -178,7 +178,7 @@ def _tolerates(tolerations: tuple[Toleration, ...], taint: Taint) -> bool:
 def node_affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
     """Score by the total weight of the preferred terms that a node matches (NodeAffinity)."""
     counts = np.zeros(len(chosen), np.int64)
-    for weight, term in info.wishes.nodes:
+    for weight, term in info.preferences.nodes:
         matching = standing.mask(("preferred", term), partial(standing.rows.where, partial(_matches, term)))
         counts += weight * matching[chosen]
     return _normalized(counts)

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 from simulator.story.observations import RecordedMove
 
 

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from simulator.cluster import SimulatedCluster
-from simulator.prometheus import contentions, running
+from simulator.prometheus import contentions
+from simulator.samples import running
 from simulator.story.scenario import NAMESPACE, NODES, OBJECTIVE
 
 OVERLOADED_ABOVE: Final = 0.9  # the preset's
@@ -81,28 +82,20 @@ def move(record: Mapping[str, Any]) -> RecordedMove:
 class GroundTruth:
     """The cluster's true state, `at` seconds into the scenario.
 
-    `demand` is each node's CPU demand as a fraction of capacity, and `pods` is its number of running pods. `slowest` is
-    the highest p99 latency of a frontend pod, and `slow_on` is that pod's node. `free` is the total number of
-    unrequested cores.
+    `demand` is each node's CPU demand as a fraction of capacity. `slowest` is the highest p99 latency of a frontend
+    pod. `free` is the total number of unrequested cores.
     """
 
     at: float
     waiting: tuple[str, ...]
     demand: Mapping[str, float]
-    pods: Mapping[str, int]
     slowest: float
-    slow_on: str
     free: float
 
     @property
     def fullest(self) -> str:
         """Return the node with the highest CPU demand."""
         return max(self.demand, key=lambda node: self.demand[node])
-
-    @property
-    def saturated(self) -> int:
-        """Return the number of nodes whose CPU demand exceeds capacity."""
-        return sum(demand > 1.0 for demand in self.demand.values())
 
     @property
     def slack(self) -> float:
@@ -141,25 +134,21 @@ def read_ground_truth(cluster: SimulatedCluster, *, began: float) -> GroundTruth
     pods = running(raws)
     demands = [cluster.loads.of(pod.name, pod.app, now) for pod in pods]
     nodes = contentions(pods, demands, cluster.machine)
-    services = [
-        (nodes[pod.node].latency(demand.latency), pod.node)
+    latencies = [
+        nodes[pod.node].latency(demand.latency)
         for pod, demand in zip(pods, demands, strict=True)
         if demand.latency is not None
     ]
-    slowest, where = max(services, default=(0.0, ""))
     requested = sum(_cores(raw) for raw in raws if raw["spec"].get("nodeName"))
     return GroundTruth(
         at=cluster.clock.monotonic() - began,
         waiting=tuple(raw["metadata"]["name"] for raw in raws if not raw["spec"].get("nodeName")),
         demand={node: nodes[node].cpu if node in nodes else 0.0 for node in NODES},
-        pods={node: sum(pod.node == node for pod in pods) for node in NODES},
-        slowest=slowest,
-        slow_on=where,
+        slowest=max(latencies, default=0.0),
         free=len(NODES) * cluster.machine.cores - requested,
     )
 
 
-def _cores(raw: Mapping[str, object]) -> float:
-    spec = raw["spec"]
-    containers = spec["containers"] if isinstance(spec, dict) else ()
+def _cores(raw: Mapping[str, Any]) -> float:
+    containers = raw["spec"]["containers"]
     return sum(float(container["resources"]["requests"]["cpu"].removesuffix("m")) / 1000 for container in containers)

@@ -27,7 +27,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
         f"without Bayplan, the frontend still misses its {OBJECTIVE * 1000:.0f} ms; with Bayplan, a move has fixed it",
         alone.last.missed and not ours.last.missed and any(move.rule == "objectives" for move in ours.moves),
     )
-    yield _no_gap(ours)
+    yield _no_downtime(ours)
     yield _veto(ours)
     yield _budget(ours)
     lost = len(ours.beginning) + TRAINER.replicas - len(ours.ending)
@@ -60,7 +60,7 @@ def _waiting(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertio
     )
 
 
-def _no_gap(ours: ScenarioRun) -> ScenarioAssertion:
+def _no_downtime(ours: ScenarioRun) -> ScenarioAssertion:
     """Check that single-replica workloads were moved, and that no surge left a workload short of Ready pods."""
     singles = {workload.name for workload in INITIAL_WORKLOADS if workload.replicas == 1}
     surged = [move.workload for move in ours.moves if move.surge]

@@ -1,8 +1,7 @@
 """One run of the demo scenario: injects load on schedule and records what Bayplan does."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from functools import partial
 from typing import Final
 
 from policies.model.loading import load
@@ -14,8 +13,8 @@ from simulator.loads import DemandModel
 from simulator.memory import MemoryModel
 from simulator.page import PageRecorder
 from simulator.preset_changes import describe_policy
-from simulator.prometheus import RunningPod, running
-from simulator.scenarios.gaps import GapMeter
+from simulator.samples import RunningPod, running
+from simulator.scenarios.shortfalls import ShortfallMeter
 from simulator.story import observations, scenario
 from simulator.story.observations import BusiestNode, GroundTruth, RecordedMove, ReportedDecision, decisions, move
 from simulator.story.surges import PodSurge
@@ -25,7 +24,7 @@ SCENARIO_DURATION: Final = 1200.0
 STEP: Final = 15.0
 _SLOW_AT: Final = 60.0
 _WAIT_AT: Final = 270.0
-_HOT_AT: Final = 480.0
+_OVERLOAD_AT: Final = 480.0
 # Safety checks that refuse in every cycle while an eviction is under way; they are not shown.
 _EXPECTED: Final = frozenset({"terminating", "fresh-samples", "in-flight"})
 
@@ -43,33 +42,24 @@ class ScenarioFrame:
     busiest: BusiestNode | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Refused:
-    """A safety check's first refusal to evict a pod, `at` seconds into the scenario."""
-
-    at: float
-    decision: ReportedDecision
-
-
 @dataclass
 class ScenarioRun:
     """One run of the scenario. With a `policy`, Bayplan is installed after the warm-up.
 
     `beginning` is the placement after the warm-up, used to check that two runs start from the same cluster.
-    `open_recorder` makes the `recorder` that measures the nodes and collects frames for the HTML page.
+    The `recorder` measures the nodes and collects frames for the HTML page.
     """
 
     policy: str | None
     seed: int = 1
     frames: list[ScenarioFrame] = field(default_factory=list)
-    refused: dict[tuple[str, str], Refused] = field(default_factory=dict)
+    refused: set[tuple[str, str]] = field(default_factory=set)  # each pod or node, with the safety check
     evicted: dict[str, float] = field(default_factory=dict)
     moves: tuple[RecordedMove, ...] = ()
     plans: dict[str, Raw] = field(default_factory=dict)
     beginning: tuple[RunningPod, ...] = ()
     ending: tuple[RunningPod, ...] = ()
     granted: int = 0
-    open_recorder: Callable[[SimulatedCluster], PageRecorder] | None = None
     recorder: PageRecorder | None = None
 
     def __post_init__(self) -> None:
@@ -80,8 +70,8 @@ class ScenarioRun:
             loads=DemandModel(profiles=scenario.PROFILES),
             memory=MemoryModel(profiles=scenario.WORKING_SETS),
         )
-        self._gaps = GapMeter(self.cluster.clock)
-        self.cluster.server.join(self._gaps)
+        self._shortfalls = ShortfallMeter(self.cluster.clock)
+        self.cluster.server.join(self._shortfalls)
         self.cluster.server.put(*(node(name, cores=int(scenario.MACHINE.cores)) for name in scenario.NODES))
         for workload in scenario.INITIAL_WORKLOADS:
             self.cluster.server.put(*workload.objects())
@@ -100,16 +90,15 @@ class ScenarioRun:
             self.cluster.run(min(STEP, -at))
             yield ScenarioFrame(moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP), news=())
         self.beginning = self._pods()
-        self._gaps.were_short.clear()
+        self._shortfalls.were_short.clear()
         slow = scenario.latency_surge(self.beginning)
-        hot = scenario.overload_surge(self.beginning)
+        overload = scenario.overload_surge(self.beginning)
         if self.policy is not None:
             self.cluster.install(self.policy, drained=False)
         name = "kube-scheduler alone" if self.policy is None else "with Bayplan"
-        usual = partial(PageRecorder, name=name, policy=scenario.demo_policy())
-        self.recorder = recorder = (self.open_recorder or usual)(self.cluster)
+        self.recorder = recorder = PageRecorder(self.cluster, name=name, policy=scenario.demo_policy())
         while (at := self.cluster.clock.monotonic() - SCENARIO_WARM_UP) < SCENARIO_DURATION:
-            told = tuple(self._act(at, slow, hot))
+            told = tuple(self._act(at, slow, overload))
             self.cluster.run(STEP)
             recorder.capture(told)
             seen = recorder.summary
@@ -128,7 +117,7 @@ class ScenarioRun:
 
     def short_workloads(self) -> set[str]:
         """Return the workloads that had fewer Ready pods than desired at any time after the warm-up."""
-        return self._gaps.were_short
+        return self._shortfalls.were_short
 
     def granted_pods(self) -> list[str]:
         """Return the names of the pods that the API server was asked to evict."""
@@ -149,7 +138,7 @@ class ScenarioRun:
 
     # ------------------------------------------------------------------ load injection
 
-    def _act(self, at: float, slow: PodSurge, hot: PodSurge) -> Iterator[str]:
+    def _act(self, at: float, slow: PodSurge, overload: PodSurge) -> Iterator[str]:
         if at == _SLOW_AT:
             slow.apply(self.cluster.loads)
             yield (
@@ -164,10 +153,10 @@ class ScenarioRun:
                 f"{scenario.TRAINER.request:.0f} cores each: "
                 f"{free:.0f} cores are free in total, but no single node has enough"
             )
-        if at == _HOT_AT:
-            hot.apply(self.cluster.loads)
+        if at == _OVERLOAD_AT:
+            overload.apply(self.cluster.loads)
             yield (
-                f"{hot.pod.node} is overloaded: {hot.pod.short_name} needs {hot.cores:.1f} more cores, "
+                f"{overload.pod.node} is overloaded: {overload.pod.short_name} needs {overload.cores:.1f} more cores, "
                 "and it opts out of eviction"
             )
 
@@ -183,15 +172,15 @@ class ScenarioRun:
         for recorded in self.moves:
             yield from self._move(recorded, before.get(recorded.pod), at)
         for report in server.peek("deschedulerreports"):
-            yield from self._refusals(decisions(report["status"]), at)
+            yield from self._refusals(decisions(report["status"]))
 
-    def _refusals(self, found: Iterable[ReportedDecision], at: float) -> Iterator[str]:
+    def _refusals(self, found: Iterable[ReportedDecision]) -> Iterator[str]:
         """Record the evictions that checks have newly refused, and yield one line of output per check and node."""
         new: dict[tuple[str, str], list[ReportedDecision]] = {}
         for decision in found:
             key = decision.pod or decision.node, decision.check
             if decision.kind == "refused" and decision.check not in _EXPECTED and key not in self.refused:
-                self.refused[key] = Refused(at, decision)
+                self.refused.add(key)
                 new.setdefault((decision.check, decision.node), []).append(decision)
         for (check, where), (first, *more) in new.items():
             others = f" and {len(more)} more" if more else ""

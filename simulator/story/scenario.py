@@ -12,7 +12,7 @@ from simulator import cluster
 from simulator.kube.objects import Raw, merged
 from simulator.loads import Machine, Profile
 from simulator.memory import MemoryProfile
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 from simulator.story.surges import PodSurge, size_surge
 
 NAMESPACE: Final = "shop"
@@ -22,7 +22,7 @@ NODES: Final = tuple(f"node-{at}" for at in range(1, 13))
 VETO: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 OBJECTIVE: Final = 0.25  # the frontend's p99 latency target, in seconds
 ANNOTATION: Final = (LATENCY, f"p99 <= {OBJECTIVE * 1000:.0f}ms")
-_HOT: Final = 0.96  # CPU use that overloads a node, but not after its largest movable pod has left
+_OVERLOADED: Final = 0.96  # CPU use that overloads a node, but not after its largest movable pod has left
 _BUSY: Final = 0.82  # CPU use that slows a service without overloading the node, so only its objective can help it
 _SCOPE: Final = {"schedulerNames": ["default-scheduler"]}
 
@@ -124,7 +124,7 @@ def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
     here = tuple(pods)
     served = {pod.node for pod in here if pod.app in {FRONTEND.name, IMPORTER.name}}
     pod = next(pod for pod in here if pod.app == ENCODER.name and pod.node not in served)
-    return size_surge(pod, _HOT, pods=here, profiles=PROFILES, machine=MACHINE)
+    return size_surge(pod, _OVERLOADED, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def demo_policy() -> str:

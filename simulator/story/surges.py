@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from simulator.loads import DemandModel, Machine, Profile
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 
 
 @dataclass(frozen=True, slots=True)

@@ -67,11 +67,6 @@ class Pareto:
         """Return the mean."""
         return self._moment(1.0) / self._moment(0.0)
 
-    @property
-    def second_moment(self) -> float:
-        """Return the mean of the square."""
-        return self._moment(2.0) / self._moment(0.0)
-
     def length_biased(self) -> Pareto:
         """Return this distribution weighted by length.
 
@@ -116,9 +111,9 @@ class FleetWorkload:
     replicas: int
 
 
-def geometric(count: int, *, ratio: float = _RATIO) -> list[float]:
+def geometric(count: int) -> list[float]:
     """Return the probabilities of a truncated geometric distribution."""
-    weights = [ratio**at for at in range(count)]
+    weights = [_RATIO**at for at in range(count)]
     return [weight / sum(weights) for weight in weights]
 
 

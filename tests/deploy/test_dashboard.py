@@ -26,9 +26,7 @@ REPORT = report_with(month(NOW))
 
 
 def extender():
-    memory = ReplicaState.under(
-        CompiledPolicy.of(load_preset("recommended-v2").policy, digest="a", own_namespace="ours")
-    )
+    memory = ReplicaState(CompiledPolicy.of(load_preset("recommended-v2").policy, digest="a", own_namespace="ours"))
     memory.reports.put(decode_report(REPORT))
     return Gauges(memory, SimpleNamespace(reloaded=0, rejected=0), clock=SimpleNamespace(now=lambda: NOW))
 

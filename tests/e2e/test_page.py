@@ -102,7 +102,7 @@ def show(page, tmp_path):
 @pytest.fixture
 def memory():
     policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
-    return ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
+    return ReplicaState(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
 
 
 def panel(page, name):
@@ -137,7 +137,7 @@ def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
 
 def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
     policy = load_preset(DEFAULT_PRESET).policy
-    memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
+    memory = ReplicaState(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
     measured = {"idle": {"cpu": 0.065, "memory": 0.04}, "full": {"cpu": 0.2, "memory": 1.02}, "edge": {"cpu": 0.9}}
     standings = {name: replace(make_standing(name, 0.5), scores=scores) for name, scores in measured.items()}
     standings["new"] = replace(make_standing("new", -0.2), scores={"cpu": 1.2}, assumed={"cpu": 0.9})
@@ -157,7 +157,7 @@ def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
 
 
 def test_use_and_pressure_are_two_figures(page, monkeypatch):
-    memory = ReplicaState.under(CompiledPolicy.of(load_preset(DEFAULT_PRESET).policy, digest="a", own_namespace="ours"))
+    memory = ReplicaState(CompiledPolicy.of(load_preset(DEFAULT_PRESET).policy, digest="a", own_namespace="ours"))
     hot = replace(make_standing("hot", -0.11), scores={"cpu": 1.108}, pressure={"cpu": 0.184})
     memory.cache.nodes["hot"] = make_node("hot")
     monkeypatch.setattr(memory.scores, "standing", lambda _: hot)

@@ -1,20 +1,29 @@
 """Fake node scores, and a handler built on them."""
 
+import threading
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from extender.caches import CompiledPolicy, CompiledPolicyCache, RecordCache
+from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache, RecordCache
 from extender.handler import ExtenderHandler, HandlerState
 from extender.http.codec import Victims, score_line
 from extender.http.packed_names import NodeTable
+from extender.plans.tracker import PlanTracker
+from extender.trackers.consolidation import PinTracker
+from extender.trackers.replicas import ReplicaTracker
+from extender.trackers.reservations import ReservationTracker
+from extender.trackers.siblings import SiblingTracker
+from extender.waiting.detours import DetourTracker
 from extender.waiting.pods import WaitingPods
+from extender.waiting.vetoes import VetoedPods
 from policies.buoyancy.ranking import Ratings
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.values.signals import NodeStanding
 from simulator.clock import ManualClock
+from sources.kube.rollbacks import OpenRollbacks
 from tests.policies.placement.cases import OWN_NAMESPACE, make_ratings, make_standing
 
 OVERLOADED = make_standing("n1", -0.5)
@@ -65,6 +74,28 @@ def make_policy(**buoyancy: Any) -> Policy:
     return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), buoyancy=Buoyancy(**buoyancy))
 
 
+def partial_state(*, compiled_policies: CompiledPolicyCache, **parts: Any) -> HandlerState:
+    """Return a handler's state in which all but the given parts know nothing."""
+    empty: dict[str, Any] = {
+        "records": RecordCache(),
+        "waiting_pods": WaitingPods(),
+        "plans": PlanTracker(),
+        "nudged": threading.Event(),
+        "refused_at": lambda _uid: None,
+        "kept_room": lambda _pod: (),
+        "would_overload": lambda _pod, _node: False,
+        "replicas": ReplicaTracker(PodAndNodeCache()),
+        "siblings": SiblingTracker(ReplicaTracker(PodAndNodeCache())),
+        "vetoes": VetoedPods(),
+        "reservations": ReservationTracker(PodAndNodeCache()),
+        "detours": DetourTracker(PodAndNodeCache()),
+        "rollbacks": OpenRollbacks(),
+        "pins": PinTracker(PodAndNodeCache(), compiled_policies),
+        "node_objects": {},
+    }
+    return HandlerState(compiled_policies=compiled_policies, **(empty | parts))
+
+
 def make_state(
     standings: Iterable[NodeStanding] = (),
     *,
@@ -76,11 +107,9 @@ def make_state(
     compiled = CompiledPolicy.of(make_policy(**buoyancy), digest="abc", own_namespace=OWN_NAMESPACE)
     fleet = nodes or FakeNodes()
     fleet.standings.update({standing.node: standing for standing in standings})
-    return HandlerState(
+    return partial_state(
         compiled_policies=CompiledPolicyCache(compiled),
         nodes=fleet,
-        records=RecordCache(),
-        waiting_pods=WaitingPods(),
         clock=clock or ManualClock(),
     )
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from extender.caches import ReportStatus, decode_totals
+from extender.caches import ReportStatus, decode_report
 from extender.gauges import MOST_NODES, Gauges
 from extender.replica_state import ReplicaState
 from extender.scores.cache import Readings
@@ -155,7 +155,7 @@ def test_records_and_the_deschedulers_totals_are_told(memory: ReplicaState) -> N
     memory.records.put(make_record("u1", state=RecordState.ACCEPTED, verification=moved))
     memory.records.put(make_record("u2", state=RecordState.ACCEPTED, verification=moved))
     totals = {"refusals/pdb": 4, "evictions/buoyancy/Accepted": 2}
-    memory.reports.put(decode_totals({"status": {"totals": totals}}))
+    memory.reports.put(decode_report({"status": {"totals": totals}}))
 
     assert value(memory, "eviction_records", rule="buoyancy", state="Accepted", landing="Moved") == 2
     assert value(memory, "descheduler_total", what="refusals", of="pdb", result="") == 4
@@ -189,8 +189,8 @@ def test_a_stopped_namespace_is_exported_for_a_cronjob(memory: ReplicaState) -> 
 
 
 def test_a_report_without_totals_has_none() -> None:
-    assert decode_totals({}) == {}
-    assert decode_totals({"status": None}) == {}
+    assert decode_report({}).totals == {}
+    assert decode_report({"status": None}).totals == {}
 
 
 def test_the_oldest_move_without_an_outcome_is_exported(memory: ReplicaState) -> None:

@@ -23,7 +23,7 @@ from policies.values.plans import PlanSlot
 from policies.values.pods import Owner
 from simulator.clock import ManualClock
 from tests.builders import GIB, NOW, make_node, make_pod, make_resources
-from tests.extender.fakes import ONE_VICTIM, OVERLOADED, FakeNodes, make_state, retune
+from tests.extender.fakes import ONE_VICTIM, OVERLOADED, FakeNodes, make_state, partial_state, retune
 from tests.extender.scores.polled import make_memory
 from tests.policies.eviction_records import make_record
 from tests.policies.placement.cases import make_standing
@@ -304,7 +304,7 @@ def test_a_preemption_that_goes_on_claims_its_node_until_it_is_seen_nominated(cl
 
 
 def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
-    state = HandlerState(
+    state = partial_state(
         compiled_policies=memory.compiled_policies,
         nodes=memory.scores,
         records=memory.records,
@@ -404,7 +404,7 @@ def test_an_explanation_is_not_remembered_as_a_refusal(clock: ManualClock) -> No
         signals=signals,
         buoyancy=Buoyancy(max_refused_nodes=1.0),
     )
-    memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
+    memory = ReplicaState(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
     read(memory, n1=0.95)
 
     told = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.scores)

@@ -23,7 +23,7 @@ ENFORCING = load(POLICY, file="test").policy
 
 @pytest.fixture
 def memory():
-    return ReplicaState.under(CompiledPolicy.of(ENFORCING, digest="abc", own_namespace="ours"))
+    return ReplicaState(CompiledPolicy.of(ENFORCING, digest="abc", own_namespace="ours"))
 
 
 @pytest.fixture
@@ -150,7 +150,7 @@ def test_a_stopped_namespace_is_a_warning_while_the_descheduler_acts(client, mem
     assert ("why" in client.get("/page/frame").json["warnings"]) == shown
 
 
-def test_a_move_without_a_gap_is_not_called_an_eviction():
+def test_a_move_without_downtime_is_not_called_an_eviction():
     record = replace(make_record(), state=RecordState.ACCEPTED)
     surges = None, Surge(phase=SurgePhase.DONE), Surge(phase=SurgePhase.UNDONE, cause=Cause.NOT_READY)
 

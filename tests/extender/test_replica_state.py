@@ -2,6 +2,7 @@
 
 import pytest
 
+from extender.caches import ReportStatus
 from extender.replica_state import REPORTS, ReplicaState, WatchDispatcher
 from extender.scores.cache import Readings
 from policies.values import cluster
@@ -109,11 +110,11 @@ def test_a_record_steers_until_it_is_gone_and_each_change_is_told(
 
 
 def test_the_deschedulers_report_is_taken_in(memory: ReplicaState, follower: WatchDispatcher) -> None:
-    follower(ObjectChange(REPORTS, None, {"refusals/pdb": 1}))
-    assert memory.reports.totals == {"refusals/pdb": 1}
+    follower(ObjectChange(REPORTS, None, ReportStatus(totals={"refusals/pdb": 1})))
+    assert memory.reports.status.totals == {"refusals/pdb": 1}
 
     follower(ObjectChange(REPORTS, {"refusals/pdb": 1}, None))
-    assert memory.reports.totals == {}
+    assert memory.reports.status.totals == {}
 
 
 def test_what_concerns_nobody_is_passed_over(memory: ReplicaState, follower: WatchDispatcher) -> None:

@@ -311,7 +311,7 @@ def test_a_plan_whose_leader_died_is_dropped_and_the_lease_says_so(replica: Repl
 
     besides = {SCHEDULERS: "bayplan-scheduler", RESERVATIONS: "", "bayplan.dev/enforce": "*"}
     eventually(lambda: says(replica) == {DROPPED: version} | besides)
-    eventually(lambda: replica.filter("n1", "n2") == ["n2"])  # and n1 is hot, once that has been read
+    eventually(lambda: replica.filter("n1", "n2") == ["n2"])  # and n1 is overloaded, once that has been read
     remarks = replica.admin.get("/readyz").get_json()["remarks"]
     assert "plan p was dropped: the PlanSlot was not renewed for over 10 s" in remarks
 

@@ -10,7 +10,7 @@ import pytest
 
 from extender.caches import CompiledPolicy
 from extender.explanation import explain
-from extender.handler import ExtenderHandler, HandlerState
+from extender.handler import ExtenderHandler
 from extender.http.codec import Victims
 from extender.replica_state import ReplicaState, WatchDispatcher
 from extender.scores.cache import Readings
@@ -22,6 +22,7 @@ from policies.values.pods import Owner
 from sources.kube.informers import ObjectChange
 from sources.runtime import SystemClock
 from tests.builders import make_node, make_pod, make_resources
+from tests.extender.fakes import partial_state
 from tests.policies.eviction_records import make_record
 from tests.policies.placement.measured import make_history
 
@@ -49,11 +50,11 @@ class Storm:
     """A replica's memory and everything that changes or reads it, each one step at a time."""
 
     def __init__(self) -> None:
-        self.memory = memory = ReplicaState.under(make_ruling(0))
+        self.memory = memory = ReplicaState(make_ruling(0))
         memory.cache.nodes.update({name: make_node(name) for name in NODES})
         self.follow = WatchDispatcher(memory=memory, clock=CLOCK)
         self.judge = ExtenderHandler(
-            HandlerState(
+            partial_state(
                 compiled_policies=memory.compiled_policies,
                 nodes=memory.scores,
                 records=memory.records,

@@ -15,7 +15,7 @@ from tests.simulator.enforcing import policy, server
 
 @pytest.fixture
 def cluster():
-    """Three nodes with two web pods each; a pod that cannot move oversubscribes n0. Bayplan has not run yet."""
+    """Three nodes with two web pods each; a pod that cannot move saturates n0. Bayplan has not run yet."""
     loads = DemandModel(profiles={"web": Profile(cores=3.0), "hog": Profile(cores=12.0)})
     with closing(SimulatedCluster(loads=loads)) as cluster:
         cluster.server.put(*(node(f"n{at}") for at in range(3)))
@@ -40,7 +40,7 @@ def nodes(cluster, app):
     return sorted(pod["spec"]["nodeName"] for pod in pods(cluster, app) if "nodeName" in pod["spec"])
 
 
-def test_without_a_fault_the_hot_node_loses_a_pod_and_gets_no_new_one(cluster):
+def test_without_a_fault_the_saturated_node_loses_a_pod_and_gets_no_new_one(cluster):
     deploy(cluster, "new", 6)
     cluster.run(90)
     assert nodes(cluster, "web").count("n0") == 1

@@ -9,8 +9,9 @@ import pytest
 from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.controllers.standard import set_ready
 from simulator.kube.objects import kind_named, merged
-from simulator.kube.store import key_of, selector_of
+from simulator.kube.store import key_of
 from simulator.kube.writes import PODS, DeleteOptions, is_ready
+from sources.kube.decode.fields import label_selector
 
 
 def with_budgets(size):
@@ -88,7 +89,7 @@ def test_budgets_agree_with_a_recount_after_any_change():
 
         sizes = {one["metadata"]["name"]: one["spec"]["replicas"] for one in server.peek("deployments")}
         for pdb in server.peek("poddisruptionbudgets"):
-            selector = selector_of(pdb["spec"]["selector"])
+            selector = label_selector(pdb["spec"]["selector"])
             pods = [one for one in server.peek("pods") if selector.matches(one["metadata"]["labels"])]
             healthy = sum(is_ready(one) and "deletionTimestamp" not in one["metadata"] for one in pods)
             expected = sum(sizes[name] for name in {one["metadata"]["labels"]["app"] for one in pods})

@@ -6,7 +6,8 @@ import pytest
 
 from demo import load
 from simulator.loads import DemandModel
-from simulator.prometheus import RunningPod, contentions
+from simulator.prometheus import contentions
+from simulator.samples import RunningPod
 from simulator.story.assertions import check_evictions, check_vetoes
 from simulator.story.observations import move
 from simulator.story.scenario import OBJECTIVE

@@ -14,11 +14,11 @@ from controlplane import objects
 from controlplane.api import Api, ApiRefusedError
 from controlplane.exporter import NodeUse, PodLocation, PodUse, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.objects import Object, PodShape
-from simulator import prometheus
+from simulator import prometheus, samples
 from simulator.cluster import service
 from simulator.controllers.workloads import IMAGE
 from simulator.loads import DemandModel, Machine, NodeDemand, Profile
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 from simulator.story.scenario import NAMESPACE, VETO
 from simulator.story.surges import PodSurge, size_surge
 
@@ -226,4 +226,4 @@ class Feeder:
 
 def running(found: list[Object]) -> list[RunningPod]:
     """Return the pods of an API list that are running and not terminating."""
-    return prometheus.running(raw for raw in found if "deletionTimestamp" not in raw["metadata"])
+    return samples.running(raw for raw in found if "deletionTimestamp" not in raw["metadata"])

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from demo.load import DATABASE, DEPLOYMENTS, ENCODER
 from demo.observations import DemoObservation
 from policies.values.surges import SurgePhase
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 from simulator.story.assertions import ScenarioAssertion, check_evictions, check_vetoes
 from simulator.story.observations import RecordedMove, ReportedDecision
 from simulator.story.surges import PodSurge

@@ -21,7 +21,7 @@ from launching.browser import chromium
 from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.cluster import SimulatedCluster, budget, deployment, node, service
 from simulator.loads import DemandModel, Profile
-from simulator.prometheus import running
+from simulator.samples import running
 from simulator.story import scenario
 
 _ROOT: Final = Path(__file__).parents[2]

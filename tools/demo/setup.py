@@ -28,7 +28,7 @@ from policies.model.loading import load as load_policy
 from policies.model.presets import DEFAULT_PRESET, preset_text
 from simulator.kube.objects import merged
 from simulator.preset_changes import describe_policy
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 from simulator.story.observations import RecordedMove, decisions, move
 from simulator.story.scenario import NAMESPACE
 from simulator.story.surges import PodSurge

@@ -8,7 +8,7 @@ from demo.display import DemoClock, Display, sentence, status
 from demo.load import DATABASE, ENCODER, FRONTEND
 from demo.observations import DemoObservation
 from demo.results import DemoFinalState, DemoHistory, HealthSummary, Relief, Results
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import RecordedMove, ReportedDecision
 from simulator.story.scenario import NAMESPACE, VETO

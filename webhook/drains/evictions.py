@@ -31,10 +31,9 @@ _WRITERS: Final = 4  # 100 notes a second, if a write takes 40 ms
 
 
 class EvictionReviewer:
-    """The `Reviewer` of evictions. With `defers`, it returns an answer that needs I/O as a function."""
+    """The `Reviewer` of evictions."""
 
-    def __init__(self, deps: ReviewerDependencies, *, defers: bool = False) -> None:
-        self._defers = defers
+    def __init__(self, deps: ReviewerDependencies) -> None:
         self.caches = Caches(deps.api, deps.policy, namespace=deps.namespace, clock=deps.clock, health=deps.health)
         self.watch = self.caches.watch
         self._notes = HoldNotes(HoldStore(deps.api, deps.namespace), partial(self.watch.get, HOLDS), deps.clock)
@@ -63,7 +62,7 @@ class EvictionReviewer:
         try:
             return self._respond(request, self._answer(request, may_read=False))
         except ReadNeeded:
-            return partial(self._review_reading, request) if self._defers else self._review_reading(request)
+            return partial(self._review_reading, request)
 
     def _review_reading(self, request: EvictionRequest) -> Response:
         return self._respond(request, self._answer_reading(request))

@@ -34,7 +34,7 @@ class StrandedFinder:
         return found if now < expires_at else None
 
     def find(self, node: Node, drainer: Drainer | None, now: float) -> list[WorkloadRef]:
-        """Return the workloads whose gap a hold on the node would lengthen."""
+        """Return the workloads whose downtime a hold on the node would lengthen."""
         with self._lock:
             if (found := self.known(node, drainer, now)) is None:
                 found = self._search(node, drainer, now)

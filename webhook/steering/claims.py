@@ -1,7 +1,7 @@
 """Lets only one new pod claim each move, or each place off the avoided nodes, whichever replicas are asked.
 
 All claims are annotations of one Lease, which is written on condition of its version. They are not in the eviction
-records, because the webhook must not be able to change the ledger.
+records, because the webhook must not be able to change those.
 """
 
 import threading

@@ -12,8 +12,8 @@ from bayplan.assess.usage import NodeRequests
 from bayplan.assess.wording import moment
 from bayplan.html.markup import bar, text
 from policies.values.formatting import format_duration, format_share
+from policies.values.gains import HOT
 from policies.values.resources import CPU, MEMORY
-from simulator.estimate.outcome import HOT
 
 _MOST_CELLS: Final = 168
 _MOST_NODES: Final = 200

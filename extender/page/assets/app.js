@@ -28,10 +28,10 @@ function Header({ onSearch, children }) {
 
 /** One line in place of the panels that have nothing to say. */
 function Quiet() {
-  const { decisions, rails, budgets, drains } = useContext(View);
+  const { decisions, rails: checks, budgets, drains } = useContext(View);
   const sentences = [
     !decisions.some(isMove) && "No moves are on record.",
-    !rails.length && !decisions.some(isRefusal) && "No move was reported as blocked.",
+    !checks.length && !decisions.some(isRefusal) && "No move was reported as blocked.",
     !budgets.some(isInUse) && (budgets.length ? "No rate limit is in use." : "The policy has no rate limits."),
     drains && !showsDrains(drains) && "No eviction is delayed.",
   ].filter(Boolean);

@@ -1,4 +1,4 @@
-// The dialog with the numbers of a node, pod, workload, rail or decision, and with search results.
+// The dialog with the numbers of a node, pod, workload, safety check or decision, and with search results.
 
 /** A list of terms and values; those without a value are left out. */
 function Facts({ facts }) {
@@ -125,9 +125,9 @@ function WorkloadDetails({ id }) {
     <${RelatedDecisions} test=${(one) => one.workload?.endsWith(` ${id}`)} />`;
 }
 
-function RailDetails({ id }) {
-  const rail = useContext(View).rails.find((one) => one.rail === id);
-  return html`<${Facts} facts=${{ "All cycles": rail?.total, "Last cycle": rail?.last, "Last message": rail?.message }} />
+function CheckDetails({ id }) {
+  const check = useContext(View).rails.find((one) => one.rail === id);
+  return html`<${Facts} facts=${{ "All cycles": check?.total, "Last cycle": check?.last, "Last message": check?.message }} />
     <${RelatedDecisions} test=${(one) => one.rail === id} />`;
 }
 
@@ -147,7 +147,7 @@ function DecisionDetails({ id }) {
     Destination: link("node", one.destination),
     Rule: one.rule,
     Reason: one.reason ?? one.trouble,
-    "Safety check": link("rail", one.rail),
+    "Safety check": link("check", one.rail),
     "Blocked because": one.message,
     "New pod first": one.surge,
     "Eviction API": one.answer,
@@ -179,7 +179,7 @@ const DETAILS = {
   node: [(id) => `Node ${id}`, NodeDetails],
   pod: [(id) => `Pod ${id}`, PodDetails],
   workload: [(id) => `Workload ${id}`, WorkloadDetails],
-  rail: [(id) => `Safety check ${id}`, RailDetails],
+  check: [(id) => `Safety check ${id}`, CheckDetails],
   decision: [() => "Decision", DecisionDetails],
   search: [(id) => `Names containing “${id}”`, SearchResults],
   pending: [() => "Pending pods", () => html`<${PodTable} by="node" value="" />`],

@@ -109,11 +109,11 @@ function Moves() {
 }
 
 function Refusals() {
-  const { rails, decisions } = useContext(View);
+  const { rails: checks, decisions } = useContext(View);
   const refusals = decisions.filter(isRefusal);
-  const rows = rails.map((one) => [
-    link("rail", one.rail),
-    html`<${Bar} tone="warn" fraction=${one.total / rails[0].total} />${count(one.total)}`,
+  const rows = checks.map((one) => [
+    link("check", one.rail),
+    html`<${Bar} tone="warn" fraction=${one.total / checks[0].total} />${count(one.total)}`,
     count(one.last),
   ]);
   return rows.length + refusals.length > 0 && html`<${Panel} title="Blocked moves" hint="why pods stay">

@@ -43,6 +43,6 @@ class FakeSource:
 def make_memory() -> ReplicaState:
     signals = Signals(resources={"cpu": ResourceSignal(node="q", age="q", additive=True)})
     policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), signals=signals)
-    memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
+    memory = ReplicaState(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
     memory.cache.nodes["n1"] = make_node("n1")
     return memory

@@ -33,6 +33,7 @@ from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube.server import ApiServer
 from sources.runtime import Health, TaskState
 from sources.signals.metrics_server_history import KeptUsageReader
+from sources.signals.node_copies import NodeChanges
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory
 from sources.signals.slack import SlackPoller
@@ -360,14 +361,15 @@ def test_closing_waits_for_no_answer_that_is_late(scene: Scene, caplog: pytest.L
 @pytest.mark.slow
 def test_the_child_answers_until_its_line_is_closed(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
+    nodes = {"n1": Node(name="n1")}
     ours, theirs = Pipe()
     child = threading.Thread(target=reader_process.serve, args=(theirs,))
     child.start()
 
     ours.send(dump(scene.policy))
-    ours.send(SignalReadRequest(NOW, {"n1": ()}))
+    ours.send(SignalReadRequest(NOW, NodeChanges.between({}, nodes)))
     first = ours.recv()
-    ours.send(SignalReadRequest(NOW))
+    ours.send(SignalReadRequest(NOW, NodeChanges.between(nodes, nodes)))
     second = ours.recv()
     ours.close()
     child.join(20)

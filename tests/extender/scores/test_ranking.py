@@ -84,7 +84,7 @@ def test_partly_measured_node_loses_points_only_for_what_is_known_to_be_at_risk(
 
 
 @pytest.mark.parametrize(("slack", "expected"), [(0.1, 4), (-0.1, 1)])
-def test_slo_on_a_node_costs_points_only_once_it_is_missed(slack, expected):
+def test_an_objective_on_a_node_costs_points_only_once_it_is_missed(slack, expected):
     extender = Extender({"n3": 0.1, "n4": 0.1})
 
     extender.board.take(replace(extender.board.readings, slacks=NodeSlacks(any={"n4": slack})), now=NOW)

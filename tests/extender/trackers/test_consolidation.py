@@ -46,7 +46,7 @@ def pinning(name, node=None):
 
 def tracking(policy=None, **nodes):
     """Return a replica that knows two pins on node a, one on b, a movable pod on c, and the empty node d."""
-    state = ReplicaState.under(policy or compiled())
+    state = ReplicaState(policy or compiled())
     state.cache.nodes.update({name: make_node(name, **nodes.get(name, {})) for name in "abcd"})
     for pod in (pinning("x-0", "a"), pinning("y-0", "a"), pinning("z-0", "b"), make_pod(node="c")):
         state.cache.put(pod, now=NOW)
@@ -74,7 +74,7 @@ def test_the_most_pinned_node_leads_and_an_overloaded_one_stays_last():
     [
         pytest.param({"offered": "bcd"}, "b", id="not offered"),
         pytest.param({"offered": "cd"}, None, id="no pinned node offered"),
-        pytest.param({"ratings": Ratings(scores=SCORES, below={"a": 0.0})}, "b", id="congested"),
+        pytest.param({"ratings": Ratings(scores=SCORES, below={"a": 0.0})}, "b", id="overloaded"),
         pytest.param({"ratings": Ratings(scores=SCORES | {"a": 2})}, "b", id="less than half is left"),
         pytest.param({"ratings": Ratings(scores=SCORES | {"a": 2, "b": 2})}, None, id="on both"),
         pytest.param({"ratings": Ratings(scores={"b": 4}, capped={"a": 4})}, "b", id="partly measured"),

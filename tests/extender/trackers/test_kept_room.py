@@ -21,7 +21,7 @@ def compiled(entries="[{requests: {cpu: 3}, count: 2}]"):
 
 @pytest.fixture
 def state():
-    made = ReplicaState.under(compiled())
+    made = ReplicaState(compiled())
     made.cache.nodes.update({name: make_node(name) for name in "abc"})
     made.room.step(synced=True)
     return made
@@ -37,7 +37,7 @@ def state():
         pytest.param(make_pod(node=None, cpu=3000), "abc", {}, "abc", id="is of the size"),
         pytest.param(replace(SMALL, nominated_node="a"), "abc", {}, "ac", id="is nominated"),
         pytest.param(replace(SMALL, unschedulable_since=NOW), "abc", {"hold_over": True}, "abc", id="has waited"),
-        pytest.param(SMALL, "abc", {"ratings": Ratings(below={"c": 0.0})}, "b", id="elsewhere is congested"),
+        pytest.param(SMALL, "abc", {"ratings": Ratings(below={"c": 0.0})}, "b", id="elsewhere is overloaded"),
     ],
 )
 def test_filter(state, pod, offered, changes, passed):

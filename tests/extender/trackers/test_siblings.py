@@ -28,7 +28,7 @@ def compiled(text="preset: recommended-v2\nenforce: ['*']"):
 
 @pytest.fixture
 def memory():
-    memory = ReplicaState.under(compiled())
+    memory = ReplicaState(compiled())
     memory.siblings.passed_filter(FIRST, now=0.0)
     memory.siblings.passed_filter(SECOND, now=1.0)
     return memory
@@ -53,7 +53,7 @@ def test_bound_sibling_counts_on_its_node(memory):
 
 
 def test_bound_pod_of_a_job_counts_on_its_node():
-    memory = ReplicaState.under(compiled())
+    memory = ReplicaState(compiled())
     owner = Owner("Job", "report")
     change(memory, None, make_pod("report-a", node="n1", owner=owner))
 

@@ -1,6 +1,6 @@
 """Buoyancy holds, pods waiting for a plan, and the times of first preempt calls."""
 
-from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList, WaitingPod, WaitingPods
+from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList, WaitingPod, WaitingPods, named_if_few
 
 
 def test_the_first_refusal_counts() -> None:
@@ -126,9 +126,9 @@ def test_a_pod_that_was_gone_before_it_was_answered_waits_for_ten_seconds_at_mos
 
 def test_who_is_kept_from_many_nodes_waits_for_the_end_of_any_claim() -> None:
     waiting = PlanWaitList()
-    waiting.put("a", PlanWait.of(0.0, held=False, claimed=[f"n{number}" for number in range(16)]))
+    waiting.put("a", PlanWait(at=0.0, claimed=named_if_few([f"n{number}" for number in range(16)])))
     assert not waiting.kept_by_claims(["n99"])
 
-    waiting.put("b", PlanWait.of(0.0, held=False, claimed=[f"n{number}" for number in range(17)]))
+    waiting.put("b", PlanWait(at=0.0, claimed=named_if_few([f"n{number}" for number in range(17)])))
 
     assert waiting.kept_by_claims(["n99"])

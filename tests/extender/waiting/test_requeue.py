@@ -2,7 +2,6 @@
 
 import math
 import threading
-from dataclasses import replace
 
 import pytest
 
@@ -104,8 +103,8 @@ class Nudge(threading.Event):
 def test_a_nudge_that_comes_as_it_is_looked_for_is_not_lost(
     api: ApiServer, memory: ReplicaState, clock: ManualClock
 ) -> None:
-    nudged = Nudge()
-    waker = make_waker(api, replace(memory, nudged=nudged), clock)
+    memory.nudged = Nudge()
+    waker = make_waker(api, memory, clock)
     put_to_sleep(memory)
 
     assert not waker.step()

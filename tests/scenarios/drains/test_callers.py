@@ -1,14 +1,10 @@
 """Callers that a refusal would harm: those that are no drain, limit themselves, or do not retry."""
 
 from collections import defaultdict
-from dataclasses import replace
 
 import pytest
 
 from simulator.kube.writes import is_ready
-from simulator.webhooks import SimulatedWebhook
-from webhook.drains.evictions import EvictionReviewer
-from webhook.routes import DRAINS
 
 VPA = "system:serviceaccount:kube-system:vpa-updater"
 KURED = "system:serviceaccount:kube-system:kured"
@@ -138,8 +134,7 @@ def test_kured_gets_all_replicas_at_the_deadline(new_site, leader_dies):
     assert 20 <= drain.took <= 25
 
 
-def test_only_the_services_reviewer_defers_an_answer_that_needs_the_api(new_site):
+def test_the_reviewer_defers_an_answer_that_needs_the_api(new_site):
     site = new_site().add().start(leader=False)
     request = {"namespace": "default", "name": site.names()[0], "userInfo": {"username": "tool"}}
-    plain = SimulatedWebhook(site.server, site.policy, route=replace(DRAINS, reviewer=EvictionReviewer))
-    assert plain.reviewer.review(request) == site.cluster.admission[0].reviewer.review(request)() == {"allowed": True}
+    assert site.cluster.admission[0].reviewer.review(request)() == {"allowed": True}

@@ -258,7 +258,7 @@ def test_a_drain_is_recorded_masked_and_replayed(new_site, desk_at, tmp_path, mo
 
 
 def page_of(site, roles):
-    memory = ReplicaState.under(CompiledPolicy.of(site.policy.current.policy, digest="", own_namespace=OWN))
+    memory = ReplicaState(CompiledPolicy.of(site.policy.current.policy, digest="", own_namespace=OWN))
     api = NonBlockingApi(site.server, "page", rights_of(roles, namespace=OWN, account="bayplan-extender"))
     watch = HoldWatch(api, memory, namespace=OWN, clock=site.server.clock)
     watch.step(threading.Event())

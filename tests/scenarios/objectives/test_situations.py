@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from simulator.loads import NodeDemand
-from simulator.prometheus import running
+from simulator.samples import running
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
 from simulator.trials.outcome import OutcomeCollector, TrialOutcome

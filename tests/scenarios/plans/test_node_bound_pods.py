@@ -8,7 +8,7 @@ from simulator.controllers.resizes import resize_pod
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import merged
 from simulator.kube.store import key_of
-from simulator.scenarios.gaps import GapMeter
+from simulator.scenarios.shortfalls import ShortfallMeter
 from sources.kube.custom_resources import decode_plan
 from sources.kube.decode.pods import decode_pod
 from tests.scenarios.plans.outcomes import told
@@ -28,7 +28,7 @@ class FullShop(RecommendedShop):
 
     def __init__(self, full=1, *, uses=0.5, pinned=PINNED, **policy):
         super().__init__(nodes=full + 1)
-        self.gaps = GapMeter(self.cluster.clock)
+        self.gaps = ShortfallMeter(self.cluster.clock)
         self.server.join(self.gaps)
         self.server.join(ScheduledDaemonSets())
         self.edit(f"n{full + 1}", status={"allocatable": {"cpu": "16"}})

@@ -31,14 +31,3 @@ def test_evicted_pod_is_replaced_while_it_terminates(clock: ManualClock) -> None
     clock.advance(30)
     assert "web-0" not in pods(api)
     assert found(api, "deployments", "web")["status"]["readyReplicas"] == 2
-
-
-def test_controllers_may_take_their_time(clock: ManualClock) -> None:
-    api = cluster(clock, reaction_time=2.0)
-    api.put(*raw_workload("web", nodes=["n1", "n1"]))
-
-    evict(api, "web-0")
-    before = len(pods(api))
-    clock.advance(2)
-
-    assert (before, len(pods(api))) == (2, 3)

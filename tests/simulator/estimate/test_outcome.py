@@ -37,15 +37,15 @@ def routes(found):
     return [(move.pod, move.source, move.destination) for move in found.moves]
 
 
-def test_stock_leaves_a_hot_node_as_it_is():
+def test_stock_leaves_an_overloaded_node_as_it_is():
     found = estimate(history([6, 4, 2], [0, 0, 1]), Strategy())
 
-    assert (found.hot_pod_time, found.hot_node_time, found.excess) == pytest.approx((2 / 3, 1 / 2, 1 / 12))
+    assert (found.hot_pod_time, found.excess) == pytest.approx((2 / 3, 1 / 12))
     assert (found.unavoidable_excess, found.moves, found.landed, found.in_vain) == (0, (), None, None)
 
 
 @RULES
-def test_one_move_relieves_a_hot_node(rule):
+def test_one_move_relieves_an_overloaded_node(rule):
     found = estimate(history([6, 4, 4], [0, 0, 1]), rule(RECOMMENDED))
 
     assert routes(found) == [(1, 0, 1)]

@@ -3,7 +3,7 @@
 import pytest
 
 from simulator.kube.objects import Failure, parse_path
-from simulator.kube.store import parse_fields, parse_labels, selector_of
+from simulator.kube.store import parse_fields, parse_labels
 
 PODS = parse_path("/api/v1/pods").kind
 LABELS = {"app": "web", "tier": "front"}
@@ -26,20 +26,6 @@ LABELS = {"app": "web", "tier": "front"}
 )
 def test_label_selector(text: str, *, matches: bool) -> None:
     assert parse_labels(text).matches(LABELS) is matches
-
-
-def test_object_selector_takes_labels_and_expressions_together() -> None:
-    selector = selector_of(
-        {"matchLabels": {"app": "web"}, "matchExpressions": [{"key": "gone", "operator": "DoesNotExist"}]}
-    )
-
-    assert selector is not None
-    assert selector.matches(LABELS)
-    assert not selector.matches(LABELS | {"gone": ""})
-
-
-def test_absent_object_selector_is_none() -> None:
-    assert selector_of(None) is None
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ HEAD = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "nodes": {"cou
 
 
 @pytest.mark.slow
-def test_the_shipped_upgrade_has_gaps_and_hangs_only_without_bayplan(tmp_path):
+def test_the_shipped_upgrade_has_downtime_and_hangs_only_without_bayplan(tmp_path):
     result = CliRunner().invoke(main, ["simulate", "node-upgrade", "-ojson", f"--html={tmp_path / 'p.html'}"])
 
     ours, alone = json.loads(result.stdout)["runs"]
@@ -62,7 +62,7 @@ def test_the_autoscaler_retries_a_held_eviction_and_removes_the_node(installed, 
 
 
 @pytest.mark.slow
-def test_drains_leave_no_gap_beside_consolidation_plans_and_the_autoscaler():
+def test_drains_leave_no_downtime_beside_consolidation_plans_and_the_autoscaler():
     workloads = [{"name": f"web-{at}", "replicas": 1} | ({"minAvailable": 1} if at % 2 else {}) for at in range(6)]
     events = [{"at": f"{130 * at}s", "for": "2m", "drain": {"node": f"node-{at}"}} for at in range(1, 5)]
     parts = {"nodes": {"count": 4}, "duration": "11m", "autoscaler": {}, "workloads": workloads, "events": events}

@@ -8,8 +8,9 @@ from bayplan.trials.commands import _default_policy, _enforcing
 from evaluation.stage import recommended
 from policies.model.document import PolicyErrors
 from policies.model.loading import load, load_preset
-from simulator.prometheus import SimulatedPrometheus, running
+from simulator.prometheus import SimulatedPrometheus
 from simulator.replay.trial import ReplayTrial
+from simulator.samples import running
 from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
 from simulator.scenarios.trial import ScenarioTrial
 from simulator.services import policy_file
@@ -59,7 +60,7 @@ def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path,
 
 
 @pytest.mark.slow
-def test_the_default_policy_relieves_an_ordinary_cluster_without_a_gap():
+def test_the_default_policy_relieves_an_ordinary_cluster_without_downtime():
     outcome = run(shipped("ordinary-cluster", duration=420))
 
     assert len(outcome.evictions) == 1
@@ -131,7 +132,7 @@ def test_an_event_is_reported_in_the_step_that_begins_with_it():
 
 
 @pytest.mark.slow
-def test_the_default_policy_moves_misplaced_pods_without_a_gap():
+def test_the_default_policy_moves_misplaced_pods_without_downtime():
     outcome = run(shipped("misplaced-pods", duration=285))
 
     assert [one.rule for one in outcome.evictions] == ["nodeTaints", "nodeTaints", "nodeAffinity"]
@@ -139,7 +140,7 @@ def test_the_default_policy_moves_misplaced_pods_without_a_gap():
 
 
 @pytest.mark.slow
-def test_the_default_policy_makes_room_on_full_nodes_without_a_gap():
+def test_the_default_policy_makes_room_on_full_nodes_without_downtime():
     trial = shipped("full-node", duration=285)
 
     outcome = run(trial)

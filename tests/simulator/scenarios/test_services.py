@@ -5,7 +5,7 @@ import yaml
 
 from evaluation.recorded.strategies import preset
 from policies.model.document import PolicyErrors
-from simulator.prometheus import running
+from simulator.samples import running
 from simulator.scenarios.model import read_scenario
 from simulator.scenarios.trial import ScenarioTrial
 from tests.simulator.scenarios.trials import run, shipped

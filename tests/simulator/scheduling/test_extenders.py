@@ -103,13 +103,6 @@ def test_a_slow_one_holds_everybody_up(api, clock):
     assert list(placed(api).values()) == ["n1", "n1", None]
 
 
-def test_it_is_asked_only_about_its_resources(api):
-    app = Application()
-    api.put(raw_node("n1"), pending("p"))
-    assert KubeScheduler(api, extenders=[WsgiExtender(app=app, managed_resources=frozenset({"x/gpu"}))]).step() == 1
-    assert not app.asked
-
-
 def test_it_chooses_among_the_nodes_for_preemption(api):
     def second(args):
         return {"NodeNameToMetaVictims": {"n2": args["NodeNameToMetaVictims"]["n2"]}}

@@ -16,12 +16,12 @@ from evaluation.recorded.services import START_UP, Pace, RecordedDemand
 from evaluation.recorded.traces import STEP
 from policies.model.loading import dump
 from policies.model.policy import Policy
+from policies.values.gains import HOT
 from policies.values.pods import SAFE_TO_EVICT
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup, ScalingLog
 from simulator.autoscaling.replicas import ReplicaAutoscaler
 from simulator.cluster import SimulatedCluster, budget, daemon_set, deployment, node, service
 from simulator.controllers.workloads import DEPLOYMENTS
-from simulator.estimate.outcome import HOT
 from simulator.kube.objects import Raw
 from simulator.loads import Profile
 from simulator.samples import RunningPods

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from evaluation.contention.model import MACHINE, InterferenceModel
-from simulator.prometheus import RunningPod
+from simulator.samples import RunningPod
 
 INTERVAL: Final = 20.0  # seconds; three times as many moves as the default limit for a cluster allows
 _AHEAD: Final = range(30, 330, 50)  # seconds

@@ -22,7 +22,8 @@ from simulator.controllers.workloads import DEPLOYMENTS, REPLICA_SETS
 from simulator.kube.objects import Raw
 from simulator.kube.store import Key, key_of
 from simulator.kube.writes import PODS, DeleteOptions
-from simulator.prometheus import RunningPod, contentions, running
+from simulator.prometheus import contentions
+from simulator.samples import RunningPod, running
 from simulator.services import SolvePace
 
 TICK: Final = 5.0

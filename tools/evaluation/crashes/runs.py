@@ -28,7 +28,8 @@ from evaluation.crashes.webhooks import Webhooks
 from policies.eviction.reservations import landed_on
 from simulator.clock import ManualClock
 from simulator.cluster import SimulatedCluster, budget, deployment, node, service
-from simulator.controllers.standard import DisruptionController, Kubelets, QuotaController
+from simulator.controllers.budgets import DisruptionController
+from simulator.controllers.standard import Kubelets, QuotaController
 from simulator.controllers.workloads import Deployments, GarbageCollectorController, ReplicaSets
 from simulator.kube.objects import Raw, merged
 from simulator.kube.server import ApiServer, SimulatedController

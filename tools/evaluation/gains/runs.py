@@ -8,7 +8,8 @@ from evaluation.gains.scenes import generate
 from policies.model.loading import load, yaml_text
 from policies.values.gains import HOT
 from policies.values.totals import Figure
-from simulator.prometheus import contentions, running
+from simulator.prometheus import contentions
+from simulator.samples import running
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
 from sources.kube.report.totals import decode_daily_totals

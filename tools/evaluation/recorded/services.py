@@ -16,11 +16,12 @@ from evaluation.recorded.clusters import CORES
 from evaluation.recorded.traces import SLOTS_PER_DAY
 from policies.model.loading import dump
 from policies.model.policy import Policy
+from policies.values.gains import HOT
 from policies.values.signals import Floats
 from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.estimate.history import ClusterHistory
-from simulator.estimate.outcome import DAY, HOT
+from simulator.estimate.outcome import DAY
 from simulator.kube.objects import Raw, merged
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import Writer

@@ -16,7 +16,7 @@ from simulator.controllers.workloads import IMAGE
 from simulator.kube.objects import Raw, merged
 from simulator.kube.store import StoreChange, controller_of
 from simulator.kube.writes import Writer
-from simulator.scenarios.gaps import GapMeter
+from simulator.scenarios.shortfalls import ShortfallMeter
 
 PRESET: Final = "recommended-v2"
 _BY_WEBHOOK: Final[Raw] = {"steering": {"by": "webhook"}, "scope": {"schedulerNames": ["default-scheduler"]}}
@@ -41,7 +41,7 @@ def play(
 ) -> dict[str, float | None]:
     """Return the seconds until the pod is bound, if it is, and what that cost. `tell` hears Bayplan's Events."""
     with closing(Stage(seed, cores=case.node.milli_cpu / 1000)) as stage:
-        gaps = GapMeter(stage.clock)
+        gaps = ShortfallMeter(stage.clock)
         stage.server.join(gaps)
         room = dict.fromkeys(("allocatable", "capacity"), _quantities(case.node))
         stage.server.put(*(merged(node(f"node-{at}"), {"status": room}) for at in range(case.count)))
@@ -104,7 +104,7 @@ def _keep_scaling(stage: Stage, case: Case, dice: Random) -> None:
 class _Witness:
     """Follows every write from now on, and shows `gaps` all but the waiting workload."""
 
-    def __init__(self, stage: Stage, gaps: GapMeter, tell: Callable[[str], None]) -> None:
+    def __init__(self, stage: Stage, gaps: ShortfallMeter, tell: Callable[[str], None]) -> None:
         self.seated: float | None = None
         self.detached: set[str] = set()
         self.evicted: set[str] = set()

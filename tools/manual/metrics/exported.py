@@ -53,7 +53,7 @@ def _descheduler() -> CollectorRegistry:
 def _extender(policy_file: PolicyFile) -> CollectorRegistry:
     policy = CompiledPolicy.of(policy_file.current.policy, digest="", own_namespace="bayplan-system")
     registry = RequestMetrics().registry
-    registry.register(Gauges(ReplicaState.under(policy), policy_file, clock=ManualClock()))
+    registry.register(Gauges(ReplicaState(policy), policy_file, clock=ManualClock()))
     registry.register(CrashCollector("extender", Health()))
     return registry
 

@@ -8,7 +8,7 @@ from simulator.kube.store import StoreChange
 from simulator.kube.writes import PODS, Writer, is_ready
 
 
-class GapMeter:
+class ShortfallMeter:
     """Measures how long workloads have too few Ready pods, matching pods by the label `app: <name>`.
 
     A pod that is detached for a surge still serves traffic, so it counts.
