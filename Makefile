@@ -94,6 +94,8 @@ site: $(UV) ## build the manual's site into build/site; a broken link or an unli
 	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=build/sphinx $(UV) sync --quiet --frozen --only-group site --python $(INTERPRETER)
 	rm -rf build/site
 	build/sphinx/bin/sphinx-build --quiet --fail-on-warning --nitpicky --fresh-env --conf-dir docs --doctree-dir build/sphinx/doctrees . build/site
+	build/sphinx/bin/python -m pagefind --silent --site build/site --exclude-selectors .headerlink
+	@echo "The search needs a web server: python3 -m http.server --bind 127.0.0.1 --directory build/site"
 
 .PHONY: test-long
 test-long: ## SUITE=NAME: run a longer test that needs no cluster

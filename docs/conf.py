@@ -1,11 +1,15 @@
-"""Builds the manual's site with Sphinx (`make site`), from the same Markdown that is read in the repository."""
+"""Builds the manual's site with Sphinx (`make site`), from the same Markdown that is read in the repository.
+
+Pagefind then indexes the built pages for the search.
+"""
 
 import re
-import sys
 import tomllib
 from pathlib import Path
 
+from docutils import nodes
 from sphinx.application import Sphinx
+from sphinx.writers.html5 import HTML5Translator
 
 _ROOT = Path(__file__).parents[1]
 _CONTENTS = re.compile(r"<!-- contents -->(.*?)<!-- /contents -->", re.DOTALL)
@@ -14,8 +18,7 @@ _PAGE_LINK = re.compile(r"\[([^\]]+)\]\(([^)#]+)\.md\)")
 project = "Bayplan"
 release = tomllib.loads((_ROOT / "pyproject.toml").read_text())["project"]["version"]
 
-sys.path.append(str(_ROOT / "docs/site"))
-extensions = ["myst_parser", "sphinx_copybutton", "search_sections"]
+extensions = ["myst_parser", "sphinx_copybutton"]
 root_doc = "docs/README"
 include_patterns = ["*.md", "docs/**"]
 exclude_patterns = [folder.name for folder in _ROOT.iterdir() if folder.is_dir() and folder.name != "docs"]
@@ -40,6 +43,32 @@ html_js_files = [("tables.js", {"defer": "defer"})]
 html_copy_source = False
 html_show_copyright = False
 html_use_index = False
+html_context = {
+    # These count least in the search.
+    "background_pages": (
+        "CHANGELOG",
+        "CONTRIBUTING",
+        "docs/architecture",
+        "docs/design/",
+        "docs/measurements/",
+        "docs/testing",
+    ),
+    # What readers type when they look for a page that uses other words.
+    "keywords": {
+        "docs/install": "getting started, quickstart, setup",
+        "docs/operate/troubleshoot": "nothing moves, pod won't move, doesn't work, not working",
+        "docs/operate/watch-and-stop": "incident, emergency, kill switch",
+    },
+}
+
+
+class _TitledSections(HTML5Translator):
+    """Lets a search result link to a section. Pagefind looks for an id on the heading, but the section has it."""
+
+    def starttag(self, node: nodes.Element, tagname: str, *arguments: object, **attributes: object) -> str:
+        if tagname == "section" and isinstance(node.parent, nodes.section):
+            attributes["data-pagefind-title"] = node[0].astext()
+        return super().starttag(node, tagname, *arguments, **attributes)
 
 
 def _add_navigation(_app: Sphinx, name: str, source: list[str]) -> None:
@@ -67,5 +96,6 @@ def _add_index(app: Sphinx, error: Exception | None) -> None:
 
 def setup(app: Sphinx) -> None:
     """Register the hooks."""
+    app.set_translator("html", _TitledSections)
     app.connect("source-read", _add_navigation)
     app.connect("build-finished", _add_index)

@@ -1,10 +1,15 @@
 """The manual's site in headless Chromium: its search, its copy buttons, and its pages on a phone."""
 
+import re
 import subprocess
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from threading import Thread
 from urllib.parse import quote
 
 import pytest
+from playwright.sync_api import expect
 
 from launching.browser import chromium
 from tests.docs.questions import QUESTIONS
@@ -14,33 +19,89 @@ pytestmark = pytest.mark.together
 ROOT = Path(__file__).parents[2]
 SITE = ROOT / "build/site"
 PHONE = {"width": 360, "height": 800}
+TALL = {"width": 1280, "height": 2000}  # a search result is loaded only once it is in view
 TOO_WIDE = """() => [document.documentElement, ...document.querySelectorAll(".table-wrapper")]
     .filter((element) => element.scrollWidth > element.clientWidth + 1).length"""
 
 
 @pytest.fixture(scope="module")
-def page():
+def address():
+    """Build the site, and serve it below a path, as GitHub Pages does."""
     subprocess.run(["make", "site"], cwd=ROOT, check=True)  # noqa: S607
-    with chromium() as browser, browser.new_page() as opened:
+    with ThreadingHTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=SITE.parent)) as server:
+        Thread(target=server.serve_forever).start()
+        yield f"http://127.0.0.1:{server.server_port}/{SITE.name}"
+        server.shutdown()
+
+
+@pytest.fixture(scope="module")
+def browser():
+    with chromium() as started:
+        yield started
+
+
+@pytest.fixture
+def page(browser, address):
+    with browser.new_page(base_url=f"{address}/") as opened:
         yield opened
 
 
-def hits(page, query):
-    """Return the pages that the search lists, best first."""
-    page.goto(f"{SITE.as_uri()}/search.html?q={quote(query)}")
-    links = page.locator("ul.search a").evaluate_all("links => links.map((link) => link.getAttribute('href'))")
-    return [link.partition(".html")[0].removeprefix("docs/") for link in links]
+def first_hits(page, query):
+    """Return the first three pages that the search lists."""
+    page.set_viewport_size(TALL)
+    page.goto(f"search.html?q={quote(query)}")
+    expect(page.locator("pagefind-summary")).to_contain_text(re.compile("results? for"))
+    links = (result.locator(".pf-result-link").get_attribute("href") for result in page.locator(".pf-result").all()[:3])
+    return [link.removeprefix(f"/{SITE.name}/").removeprefix("docs/").removesuffix(".html") for link in links]
 
 
 def test_search_has_the_answer_among_its_first_three_hits(page):
-    missed = [question.query for question in QUESTIONS if not {*hits(page, question.query)[:3]} & {*question.pages}]
+    missed = [question.query for question in QUESTIONS if not {*first_hits(page, question.query)} & {*question.pages}]
 
     assert len(missed) <= len(QUESTIONS) / 4, missed
 
 
+@pytest.mark.parametrize(
+    ("query", "answer"),
+    [
+        ("pod won't move", "operate/troubleshoot"),
+        ("nothing moves", "operate/troubleshoot"),
+        ("incident", "operate/watch-and-stop"),
+        ("kill switch", "operate/watch-and-stop"),
+        ("setup", "install"),
+        ("getting started", "install"),
+    ],
+)
+def test_search_finds_a_page_by_its_keywords(page, query, answer):
+    assert first_hits(page, query)[0] == answer
+
+
 def test_search_says_when_it_finds_nothing_and_keeps_markup_as_text(page):
-    assert hits(page, "<zzqq>") == []
-    assert "No page matches “<zzqq>”" in page.locator(".search-summary").inner_text()
+    assert first_hits(page, "<zzqq>") == []
+    expect(page.locator("pagefind-summary")).to_have_text("No results for <zzqq>")
+
+
+def test_on_a_phone_a_new_query_leads_to_a_section_and_back_to_the_results(page):
+    page.set_viewport_size(PHONE)
+    page.goto("search.html?q=drain")
+    field = page.locator("pagefind-input input")
+    expect(field).to_have_value("drain")
+
+    field.fill("failed calling webhook")
+    section = page.locator('a[href$="troubleshoot.html#failed-calling-webhook"]')
+    expect(section).to_be_visible()
+    assert not page.evaluate(TOO_WIDE)
+    section.click()
+    expect(page.locator("#failed-calling-webhook")).to_be_in_viewport()
+    page.go_back()
+
+    expect(field).to_have_value("failed calling webhook")
+
+
+def test_search_asks_for_a_server_when_it_is_opened_from_the_disk(page):
+    page.goto(f"{SITE.as_uri()}/search.html?q=drain")
+
+    expect(page.locator("pagefind-summary")).to_contain_text("a web server")
 
 
 def test_every_page_and_table_fits_a_phone(page):
