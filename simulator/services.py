@@ -19,8 +19,8 @@ from extender.service import ExtenderDependencies, ExtenderService
 from policies.model.plan import Plan
 from policies.model.policy import Policy
 from simulator.clock import CooperativeThreads
+from simulator.kube.connection import Authorizer
 from simulator.kube.objects import KINDS, Raw
-from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer, NonBlockingApi
 from simulator.metrics_server import metrics_server_reader
 from simulator.prometheus import InProcessSlacks, Scraper, extender_reader, simulated_reader
@@ -173,7 +173,7 @@ class SimulatedDescheduler:
         seed: int = 1,
         pace: SolvePace | None = None,
         name: str = "descheduler",
-        rights: Rights | None = None,
+        rights: Authorizer | None = None,
         monitoring: Monitoring | None = None,
     ) -> None:
         self._pace = pace or SolvePace()

@@ -2,8 +2,8 @@
 
 import threading
 
+from simulator.kube.connection import Authorizer
 from simulator.kube.objects import Raw
-from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer, NonBlockingApi
 from simulator.services import OWN, WatchPollTrigger
 from webhook.reviewer import CurrentPolicy, ReviewerDependencies
@@ -20,7 +20,7 @@ class SimulatedWebhook:
         *,
         route: Route = DRAINS,
         name: str = "webhook-0",
-        rights: Rights | None = None,
+        rights: Authorizer | None = None,
     ) -> None:
         api = NonBlockingApi(server, name, rights)
         deps = ReviewerDependencies(api=api, policy=policy, namespace=OWN, pod_name=name, clock=server.clock)

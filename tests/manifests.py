@@ -11,8 +11,8 @@ from pathlib import Path
 
 import yaml
 
+from evaluation.rbac import Rights, rights_of
 from simulator.kube.objects import Raw, copied
-from simulator.kube.rbac import Rights, rights_of
 
 DEPLOY = Path(__file__).resolve().parents[1] / "deploy"
 FILES = DEPLOY / "chart/files"

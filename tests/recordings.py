@@ -8,13 +8,14 @@ import yaml
 from policies.model.loading import load
 from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
-from simulator.clock import ManualClock, SteppingEvent
+from simulator.clock import ManualClock
 from simulator.kube.objects import copied, merged
 from simulator.kube.server import ApiServer
 from sources.prometheus.responses import QueryRefused, Series
 from sources.recordings.reading import read_recording
 from sources.recordings.recorder import ClusterRecorder, PrometheusSampler
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
+from tests.stepping import SteppingEvent
 
 CPU = {"node": "node_cpu", "age": "node_age", "pod": "pod_cpu", "podAge": "pod_age"}
 POLICY = {

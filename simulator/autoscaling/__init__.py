@@ -1,7 +1,6 @@
-"""Models of Cluster Autoscaler and the HorizontalPodAutoscaler. They restate the upstream algorithms.
+"""A model of Cluster Autoscaler 1.37, which restates the upstream algorithm.
 
 Read `nodes.py` first.
 
-The HorizontalPodAutoscaler scales on CPU, and Cluster Autoscaler 1.37 has one node group. Both have their default
-settings. A new node is Ready after two minutes.
+It has one node group and the default settings. A new node is Ready after two minutes.
 """

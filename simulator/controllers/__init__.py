@@ -1,4 +1,4 @@
-"""Simulated Kubernetes controllers, kubelets and a minimal scheduler.
+"""Simulated Kubernetes controllers and kubelets.
 
 A change triggers a controller, which then reconciles against the current state. A delayed reaction is therefore safe.
 

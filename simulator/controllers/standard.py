@@ -1,4 +1,4 @@
-"""The quota controller, kubelets, a minimal scheduler, node loss, and the default set of controllers."""
+"""The quota controller, kubelets, node loss, and the default set of controllers."""
 
 from collections.abc import Callable
 from functools import partial
@@ -97,38 +97,6 @@ def set_ready(key: Key, writer: Writer, *, ready: bool) -> None:
     writer.store.replace(PODS, pod | {"status": status})
 
 
-class Binder:
-    """A minimal scheduler that binds each pending pod to the node that `place` returns, if any.
-
-    Pending pods are retried whenever a pod is deleted or a node changes.
-    """
-
-    def __init__(self, place: Callable[[Raw], str | None]) -> None:
-        self._place = place
-
-    def react(self, change: StoreChange, writer: Writer) -> None:
-        """Bind the pending pods that can be placed now."""
-        if change.kind is PODS and change.type != "DELETED":
-            self._consider(change.now, writer)
-        elif change.kind in {PODS, NODES}:
-            for pod in list(writer.store.all(PODS)):
-                self._consider(pod, writer)
-
-    def _consider(self, pod: Raw, writer: Writer) -> None:
-        if (current := writer.store.get(PODS, key_of(pod))) is None:
-            return
-        pod = current
-        if pod["spec"].get("nodeName") or pod["spec"].get("schedulingGates") or "deletionTimestamp" in pod["metadata"]:
-            return
-        node = self._place(pod)
-        if node is not None:
-            writer.bind(key_of(pod), node)
-            return
-        status = pod.get("status") or {}
-        refused = with_condition(status, "PodScheduled", "False", at=writer.clock.now(), reason="Unschedulable")
-        writer.store.replace(PODS, pod | {"status": refused})
-
-
 def stop_kubelet(node: str, writer: Writer) -> None:
     """Stop a node's kubelet permanently; the control plane notices after its grace period."""
     if writer.store.get(NODES, ("", node)) is None:
@@ -183,11 +151,8 @@ def _waits_for_start(pod: Raw) -> bool:
     return bool(pod["spec"].get("nodeName")) and phase == "Pending" and "deletionTimestamp" not in pod["metadata"]
 
 
-def standard_controllers(
-    place: Callable[[Raw], str | None] | None = None, *, kubelets: Kubelets | None = None
-) -> tuple[SimulatedController, ...]:
-    """Return the workload, PDB and quota controllers and the kubelets, plus a binder if `place` is given."""
-    binder: tuple[SimulatedController, ...] = (Binder(place),) if place is not None else ()
+def standard_controllers(*, kubelets: Kubelets | None = None) -> tuple[SimulatedController, ...]:
+    """Return the workload, PDB and quota controllers and the kubelets."""
     workloads: tuple[SimulatedController, ...] = (
         Deployments(),
         ReplicaSets(),
@@ -195,4 +160,4 @@ def standard_controllers(
         Jobs(),
         GarbageCollectorController(),
     )
-    return (*workloads, *binder, kubelets or Kubelets(), DisruptionController(), QuotaController())
+    return (*workloads, kubelets or Kubelets(), DisruptionController(), QuotaController())

@@ -1,4 +1,4 @@
-"""The extender and the rule `buoyancy` in the fast model, for CPU alone."""
+"""The extender and the verdict on destinations in the fast model, for CPU alone."""
 
 import math
 from collections import defaultdict
@@ -13,7 +13,6 @@ from policies.model.policy import Policy
 from policies.placement.filter import most_refusals
 from policies.placement.sampling import draw_sample
 from policies.values.signals import Floats
-from simulator.estimate.checks import ModelChecks
 from simulator.estimate.cluster import ModelCluster, Move, Strategy
 from simulator.loads import CPU, cpu_pressure
 
@@ -89,27 +88,3 @@ class ExtenderStrategy(Strategy):
         slots = max(1, math.ceil(buoyancy.deschedule_after / cluster.history.step))
         recent = cluster.node_load[max(0, cluster.now - slots) : cluster.now]
         return np.asarray(below(1.0 - self.cpu_scores(recent), buoyancy.deschedule_below).all(axis=0))
-
-
-class BuoyancyStrategy(ExtenderStrategy):
-    """The extender, and the rule `buoyancy`: the largest pod that has a destination leaves each saturated node."""
-
-    _checks: ModelChecks | None = None
-
-    def act(self, cluster: ModelCluster) -> None:
-        """Evict at most one pod from each saturated node, the fullest first."""
-        self._checks = self._checks or ModelChecks(cluster, self.policy.eviction)
-        nodes = np.flatnonzero(self.saturated(cluster))
-        for node in nodes[np.argsort(-cluster.load[nodes], kind="stable")].tolist():
-            pods = self._checks.evictable(cluster.pods_on(node))
-            for pod in pods[np.argsort(-cluster.use[pods], kind="stable")].tolist():
-                if cluster.use[pod] > 0 and (destination := self._destination(cluster, pod)) is not None:
-                    cluster.evict(pod, checked=destination, steer=self.policy.steering.avoid_source > 0)
-                    break
-
-    def _destination(self, cluster: ModelCluster, pod: int) -> int | None:
-        """Return the node that would have the most headroom with the pod, or None if no node would have enough."""
-        suitable = self.destinations(cluster, pod)
-        return (
-            int(np.where(suitable, self.effects(cluster, pod).headroom, -np.inf).argmax()) if suitable.any() else None
-        )

@@ -1,6 +1,6 @@
 """An in-memory Kubernetes API server.
 
-It implements `KubeApi` with lists, watches, writes, evictions and RBAC, and injects faults on request.
+It implements `KubeApi` with lists, watches, writes and evictions, and injects faults on request.
 
 Read `server.py` first.
 """

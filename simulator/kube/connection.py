@@ -6,7 +6,6 @@ from typing import Any, Protocol
 from simulator.clock import ManualClock
 from simulator.kube.faults import ApiCallLog, Faults, RecordedCall
 from simulator.kube.objects import Failure, Raw, Target, copied, parse_path
-from simulator.kube.rbac import Rights
 from simulator.kube.watches import Stream, Watches
 from sources.kube.api import ACCESS_PATH, IDENTITY_PATH, ApiResponse, status_error
 
@@ -28,10 +27,22 @@ class ApiBackend(Protocol):
         ...
 
 
+class Authorizer(Protocol):
+    """Decides what one user may do."""
+
+    def allow(self, attributes: Raw) -> bool:
+        """Return whether an access review with these `resourceAttributes` is allowed."""
+        ...
+
+    def check(self, call: RecordedCall) -> None:
+        """Raise a `Failure` if the call is forbidden."""
+        ...
+
+
 class Connection:
     """A `KubeApi` for one user. The user's name identifies its calls in the call log and in fault patterns."""
 
-    def __init__(self, server: ApiBackend, user: str, rights: Rights | None = None) -> None:
+    def __init__(self, server: ApiBackend, user: str, rights: Authorizer | None = None) -> None:
         self._server = server
         self._rights = rights
         self.user = user

@@ -14,7 +14,7 @@ import orjson
 
 from simulator.clock import ManualClock
 from simulator.kube import surge_policy
-from simulator.kube.connection import Connection
+from simulator.kube.connection import Authorizer, Connection
 from simulator.kube.faults import ApiCallLog, Faults, RecordedCall
 from simulator.kube.objects import (
     Failure,
@@ -27,7 +27,6 @@ from simulator.kube.objects import (
     kind_of,
     parse_path,
 )
-from simulator.kube.rbac import Rights
 from simulator.kube.store import Lister, Store, StoreChange
 from simulator.kube.watches import Stream, Watches, bookmark
 from simulator.kube.writes import PODS, DeleteOptions, Writer, evict
@@ -220,7 +219,7 @@ class ApiServer:
         """Open a watch as the user `test`."""
         return self.connect("test").stream(path, query=query, timeout=timeout)
 
-    def connect(self, user: str, rights: Rights | None = None) -> Connection:
+    def connect(self, user: str, rights: Authorizer | None = None) -> Connection:
         """Return a client for `user`. Its calls are logged and matched against faults under that name.
 
         Calls that `rights` does not allow get 403; without `rights` everything is allowed.
@@ -394,7 +393,7 @@ class ApiServer:
 class NonBlockingApi:
     """A `KubeApi` for clients without background threads. Watches yield pending events and end without blocking."""
 
-    def __init__(self, server: ApiServer, user: str, rights: Rights | None = None) -> None:
+    def __init__(self, server: ApiServer, user: str, rights: Authorizer | None = None) -> None:
         self._server = server
         self._api = server.connect(user, rights)
 

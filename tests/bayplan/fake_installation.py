@@ -7,9 +7,9 @@ import yaml
 from bayplan.doctor.command import CHECKS, diagnose
 from bayplan.installation.reader import InstallationReader
 from controlplane.objects import collection
+from evaluation.rbac import rights_of
 from policies.model.loading import load
 from policies.model.removed import describe_removed_preset
-from simulator.kube.rbac import rights_of
 from sources.kube.api import ApiResponse, Forbidden, NotFound, Unreachable
 from sources.kube.decode.fields import rfc3339
 from sources.kube.extender_proxy import AdminPage

@@ -8,10 +8,10 @@ from math import inf
 
 import pytest
 
+from evaluation.rbac import Grant
 from extender.service import ExtenderService
 from simulator.kube.faults import Fail, RecordedCall
 from simulator.kube.objects import Failure
-from simulator.kube.rbac import Grant
 from simulator.kube.server import ApiServer
 from tests.descheduler.cycles import saturated_site
 from tests.manifests import FILES, LAYOUTS, NAMESPACE, find, rendered, rights

@@ -4,20 +4,12 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 from typing import Any, Final
 
-from simulator.kube.faults import (
-    Before,
-    Delayed,
-    Fail,
-    InjectedFault,
-    LostAnswer,
-    LostRequest,
-    RecordedCall,
-    Unconnected,
-)
+from simulator.kube.faults import Fail, InjectedFault, RecordedCall
 from simulator.kube.objects import Failure
 from tests.descheduler.cycles import most_within
 from tests.descheduler.site import Site, policy
 from tests.raw import raw_pdb
+from tests.simulator.kube.faults import Before, Delayed, LostAnswer, LostRequest, Unconnected
 
 WINDOW: Final = 600.0
 LIMITS: Final = [{"scope": "cluster", "max": 2, "window": "10m"}, {"scope": "node", "max": 1, "window": "10m"}]

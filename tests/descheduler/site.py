@@ -16,13 +16,13 @@ from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
+from evaluation.rbac import Rights
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.rules.registry import RULES, Rule
 from simulator.clock import ManualClock
-from simulator.controllers.standard import Kubelets, standard_controllers
+from simulator.controllers.standard import Kubelets
 from simulator.kube.objects import Raw, merged, timestamp
-from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import Writer
@@ -31,6 +31,7 @@ from tests.descheduler.builders import make_policy
 from tests.descheduler.scripted import ScriptedSignals, demand
 from tests.manifests import rights
 from tests.raw import raw_lease, raw_node, raw_workload
+from tests.simulator.controllers.binder import controllers_with_binder
 
 OWN = "bayplan-system"
 EXTENDER = "bayplan-extender-0"  # the Lease of a replica that stays alive
@@ -89,7 +90,7 @@ class Site:
     def __post_init__(self) -> None:
         self.clock = ManualClock()
         kubelets = Kubelets(start_after=self.start_after)
-        controllers = standard_controllers(self._place, kubelets=kubelets)
+        controllers = controllers_with_binder(self._place, kubelets=kubelets)
         self.witness = Witness()
         self.server = ApiServer(self.clock, controllers=(*controllers, self.witness))
         self.server.install_surge_policy()

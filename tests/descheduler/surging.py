@@ -2,12 +2,12 @@
 
 from typing import Any
 
+from evaluation.rbac import Rights, rights_of
 from policies.values.pods import Owner
 from policies.values.workload_kinds import find_mark
 from simulator.cluster import deployment
 from simulator.kube.encoding import encode_owner, manifest
 from simulator.kube.objects import Raw, merged
-from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.writes import is_ready
 from tests.descheduler.site import Site, policy
 from tests.manifests import FILES, NAMESPACE, documents, rights

@@ -7,11 +7,12 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from simulator.kube.faults import After, Before, Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail, InjectedFault
 from simulator.kube.objects import Failure
 from tests.depth import depth
 from tests.descheduler.calls import Killed, asked_twice, check, killed, scene
 from tests.descheduler.site import OWN, Process, Site, policy
+from tests.simulator.kube.faults import After, Before, Delayed, LostAnswer, LostRequest, Unconnected
 
 
 class NotConnected(Unconnected):

@@ -5,12 +5,7 @@ from collections.abc import Callable
 
 import pytest
 
-from simulator.kube.faults import (
-    After,
-    Before,
-    InjectedFault,
-    RecordedCall,
-)
+from simulator.kube.faults import InjectedFault, RecordedCall
 from tests.descheduler.calls import (
     PROVES_NOTHING,
     PROVES_THAT_NOTHING_HAPPENED,
@@ -26,6 +21,7 @@ from tests.descheduler.calls import (
     uid_of,
     writes,
 )
+from tests.simulator.kube.faults import After, Before
 
 pytestmark = pytest.mark.slow
 

@@ -10,13 +10,14 @@ from descheduler.process.leader_election import Elector, LeaseSettings
 from policies.values.evictions import RecordState, Refusal
 from policies.values.pods import Phase, Pod
 from policies.values.surges import DETACHED, Detachment
-from simulator.kube.faults import Delayed, Fail, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from sources.kube import api
 from tests.builders import make_pod
 from tests.descheduler.conftest import PutPod
 from tests.raw import raw_pdb, raw_pod
+from tests.simulator.kube.faults import Delayed, LostAnswer, LostRequest, Unconnected
 
 EVICTION = "*/pods/web-0/eviction"
 

@@ -13,12 +13,12 @@ from descheduler.evictor import (
 )
 from policies.values.pods import NO_EVICT, Phase
 from policies.values.surges import DETACHED
-from simulator.kube.faults import Before, Unconnected
 from sources.kube.api import Forbidden, StatusCause
 from tests.builders import make_pod
 from tests.descheduler.acts import is_going
 from tests.descheduler.builders import NEW, OLD
 from tests.raw import raw_pod
+from tests.simulator.kube.faults import Before, Unconnected
 
 
 @pytest.mark.parametrize("message", ["triggered evacuation", "UID in precondition"])

@@ -8,7 +8,6 @@ import pytest
 
 from descheduler.moves.rereading import WatchedClusters
 from descheduler.reporting.decisions import DecisionKind
-from simulator.kube.faults import After, Before
 from sources.kube.custom_resources import records_path
 from sources.kube.informers import ClusterWatch, WatchSettings
 from tests.builders import NOW
@@ -18,6 +17,7 @@ from tests.descheduler.site import OWN, Process, Site, policy
 from tests.descheduler.stops import BUSY
 from tests.manifests import rights
 from tests.raw import raw_node, raw_pdb, raw_pod
+from tests.simulator.kube.faults import After, Before
 from tests.sources.waiting import eventually
 
 MERGE: Final = "application/merge-patch+json"

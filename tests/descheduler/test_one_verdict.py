@@ -12,6 +12,7 @@ from descheduler.plans.problem.builder import build
 from descheduler.plans.solve.from_solution import to_plan
 from descheduler.solver.checker.plan import check
 from descheduler.solver.solution import Options
+from evaluation.recorded.buoyancy_rule import BuoyancyStrategy
 from policies.buoyancy.expected_overload import RiskModel
 from policies.eviction.checks.order import under_plan
 from policies.eviction.choosing import choose
@@ -33,7 +34,6 @@ from policies.values.pods import Constraints, Preferences
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Strategy
 from policies.values.tolerances import Service, Tolerances
-from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import ClusterHistory
 from simulator.estimate.overload import OverloadStrategy

@@ -5,7 +5,7 @@ import threading
 import pytest
 
 from extender import idling
-from simulator.clock import SteppingEvent
+from tests.stepping import SteppingEvent
 
 
 @pytest.mark.parametrize(("busy", "after", "paced"), [(True, 60, True), (False, 1, True), (False, 3, False)])

@@ -6,14 +6,15 @@ from dataclasses import dataclass, field
 import pytest
 
 from descheduler.plans.extender_leases import Replicas
-from simulator.clock import ManualClock, SteppingEvent
-from simulator.kube import faults
+from simulator.clock import ManualClock
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from sources.kube.api import TimedOut, Unreachable
 from sources.kube.heartbeats import Replica, ReplicaLease
 from sources.kube.leases import RESERVATIONS, SCHEDULERS, is_live
 from tests.raw import raw_object, raw_pod
+from tests.simulator.kube.faults import LostAnswer, Unconnected
+from tests.stepping import SteppingEvent
 
 REPLICA = Replica("bayplan-system", "extender-0")
 OBEYS, DROPPED = "bayplan.dev/plan", "bayplan.dev/plan-dropped"
@@ -148,7 +149,7 @@ def test_a_lease_that_cannot_be_renewed_is_tried_again_at_the_same_pace(
     api: ApiServer, clock: ManualClock, caplog: pytest.LogCaptureFixture
 ) -> None:
     lease = make_lease(api, clock)
-    api.faults.add(faults.Unconnected(), path="*/leases*", times=3)
+    api.faults.add(Unconnected(), path="*/leases*", times=3)
     troubles: list[str] = []
     for moment in (5.0, 7.0):
         clock.call_after(moment, lambda: troubles.append(lease.trouble))
@@ -163,7 +164,7 @@ def test_a_lease_that_cannot_be_renewed_is_tried_again_at_the_same_pace(
 def test_a_lease_that_cannot_be_given_up_is_left_to_its_time(api: ApiServer, clock: ManualClock) -> None:
     lease = make_lease(api, clock)
     lease.renew()
-    api.faults.add(faults.Unconnected(), method="DELETE", times=1)
+    api.faults.add(Unconnected(), method="DELETE", times=1)
 
     lease.give_up()
 
@@ -178,7 +179,7 @@ def test_what_may_have_been_written_counts_from_the_moment_it_was_sent(
     lease = make_lease(api, clock, word)
     if method == "PATCH":
         lease.renew()
-    api.faults.add(faults.LostAnswer(), method=method, path="*/leases*", times=1)
+    api.faults.add(LostAnswer(), method=method, path="*/leases*", times=1)
     began = clock.monotonic()
 
     with pytest.raises(TimedOut):
@@ -190,7 +191,7 @@ def test_what_may_have_been_written_counts_from_the_moment_it_was_sent(
 
 def test_what_was_not_sent_was_told_to_nobody(api: ApiServer, clock: ManualClock) -> None:
     word = FakeWord({OBEYS: "u/0"})
-    api.faults.add(faults.Unconnected(), method="PATCH", path="*/leases*", times=1)
+    api.faults.add(Unconnected(), method="PATCH", path="*/leases*", times=1)
 
     with pytest.raises(Unreachable):
         make_lease(api, clock, word).renew()
@@ -211,7 +212,7 @@ def test_an_idle_replica_outlives_failed_writes_and_is_dead_six_seconds_after_it
     replicas = Replicas(api, namespace=REPLICA.namespace, clock=clock)
     lease.step()
     for _ in range(failures):
-        api.faults.add(faults.Unconnected(), method="PATCH", times=1)
+        api.faults.add(Unconnected(), method="PATCH", times=1)
 
     def alive_after(seconds):
         replicas.look()

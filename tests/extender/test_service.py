@@ -16,7 +16,6 @@ from extender.scores.polling import SignalSourceConfig, Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from policies.values.plans import PlanSlot
 from simulator.clock import ManualClock
-from simulator.kube import faults
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import encode_plan, encode_record, encode_slot
 from sources.kube.leases import RESERVATIONS, SCHEDULERS
@@ -31,6 +30,7 @@ from tests.manifests import rights
 from tests.policies.eviction_records import make_record
 from tests.policies.plans.making import make_plan, make_quota
 from tests.raw import raw_node, raw_object, raw_pod
+from tests.simulator.kube.faults import Before
 from tests.sources.waiting import eventually
 
 
@@ -121,7 +121,7 @@ def test_signals_are_read_once_the_nodes_are_known(clock: ManualClock, tmp_path:
         time.sleep(0.3)  # time enough for a poll that does not wait
         clock.advance(5.0)
 
-    api.faults.add(faults.Before(list_late), method="GET", path="/api/v1/nodes")
+    api.faults.add(Before(list_late), method="GET", path="/api/v1/nodes")
 
     replica = Replica(clock, tmp_path, api=api)
     eventually(lambda: replica.service.memory.scores.ratings.below)

@@ -6,7 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from simulator.clock import START, CooperativeThreads, ManualClock, SteppingEvent
+from simulator.clock import START, CooperativeThreads, ManualClock
+from tests.stepping import SteppingEvent
 
 
 def test_both_clocks_move_by_the_same(clock: ManualClock) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from descheduler.records.store import RecordsUnreadable
 from policies.model.document import PolicyErrors
-from simulator.clock import ManualClock, SteppingEvent
+from simulator.clock import ManualClock
 from sources.crashes import Crash
 from sources.kube.api import Forbidden, ServerError, Unreachable
 from sources.kube.decode.fields import MalformedObject
@@ -15,6 +15,7 @@ from sources.prometheus.responses import SourceTimedOut
 from sources.runtime import Health, TaskState, supervise
 from sources.signals.background import BackgroundTask
 from tests.crashing import crash_repeatedly
+from tests.stepping import SteppingEvent
 
 
 @pytest.fixture

@@ -2,7 +2,7 @@
 
 from base64 import b64decode
 
-from simulator.kube.rbac import rights_of
+from evaluation.rbac import rights_of
 from simulator.services import OWN
 from tests.manifests import FILES, documents
 from webhook.routes import DRAINS

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from simulator.kube.rbac import rights_of
+from evaluation.rbac import rights_of
 from simulator.kube.server import ApiServer
 from simulator.services import OWN
 from sources.kube.api import Forbidden, NotFound

@@ -9,10 +9,11 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
-from simulator.kube.faults import Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged, timestamp
 from tests.bayplan.fake_installation import REFUSED
 from tests.raw import raw_object
+from tests.simulator.kube.faults import Before
 from tests.sources.http_fake import Reply, serve
 from tests.sources.kube.connections import kubeconfig
 from tests.stored.running import INPUTS, Cluster

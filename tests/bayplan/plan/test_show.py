@@ -14,8 +14,8 @@ from bayplan.plan.show import find_plans, output_plans
 from descheduler.plans.store import PlanSlotStore, PlanStore, closed
 from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase
 from simulator.clock import ManualClock
-from simulator.kube.faults import Before
 from simulator.kube.server import ApiServer
+from tests.simulator.kube.faults import Before
 
 OWN = "bayplan-system"
 MOVE = PlanEntry(

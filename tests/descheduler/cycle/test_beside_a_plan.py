@@ -11,7 +11,7 @@ from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Outcome, Proposal, Refusal
 from policies.values.plans import Plan, PlanAction, PlanEntry
-from simulator.kube.faults import Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.acts import EVICTIONS, RECORDS
 from tests.descheduler.builders import make_policy
@@ -22,6 +22,7 @@ from tests.descheduler.surging import layout, single
 from tests.policies.eviction.scenes import CLEAN_UP, RESTART, assert_says, scene
 from tests.policies.situations import make_candidate
 from tests.raw import raw_node
+from tests.simulator.kube.faults import Before
 
 
 def awaiting(node):

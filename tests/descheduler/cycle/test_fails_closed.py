@@ -5,11 +5,12 @@ from dataclasses import replace
 import pytest
 
 from descheduler.plans.requests import PlanRequestQueue
-from simulator.kube.faults import Before, Fail, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.cycles import saturated_site
 from tests.descheduler.scripted import ScriptedSignals
 from tests.raw import raw_pdb, raw_pod
+from tests.simulator.kube.faults import Before, Unconnected
 
 
 @pytest.mark.expects_blind("Ready nodes have fresh signals")

@@ -1,7 +1,7 @@
 """One process acts at a time, and what a dead or unlucky one left open is settled by the next."""
 
-from simulator.kube.faults import LostAnswer
 from tests.descheduler.cycles import refusals, saturated_site
+from tests.simulator.kube.faults import LostAnswer
 
 
 def test_two_processes_never_evict_more_than_one_would() -> None:

@@ -4,11 +4,11 @@ import pytest
 
 from policies.values.sightings import Sightings
 from simulator.cluster import deployment, spread_over_nodes
-from simulator.kube.faults import Unconnected
 from simulator.services import policy_file
 from sources.kube.report.misplaced_since import MISPLACED_SINCE, MOST_STORED, decode_sightings, encode_sightings
 from tests.descheduler.site import Site
 from tests.descheduler.surging import PROBE, layout, surge, surge_rights
+from tests.simulator.kube.faults import Unconnected
 
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1

@@ -3,14 +3,14 @@
 import pytest
 
 from descheduler.cycle.live_snapshot import take_live_snapshot
+from evaluation.rbac import rights_of
 from policies.model.document import PolicyErrors
 from policies.model.eviction import ScalableOwner
 from policies.model.loading import load
 from policies.values.cluster import WorkloadRef
 from policies.values.pods import Owner
-from simulator.kube.faults import After, Delayed, Fail, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
-from simulator.kube.rbac import rights_of
 from sources.kube.listing import list_cluster
 from sources.kube.workloads import ScaleReader
 from sources.snapshots.masking import mask
@@ -22,6 +22,7 @@ from tests.descheduler.plans.under_way import released, started
 from tests.descheduler.site import OWN, Process, Site, policy
 from tests.manifests import FILES, documents, rendered, rights
 from tests.raw import raw_object, raw_pod
+from tests.simulator.kube.faults import After, Delayed, Unconnected
 
 CLONE_SET = {"apiVersion": "apps.kruise.io/v1alpha1", "kind": "CloneSet", "resource": "clonesets"}
 WEB = WorkloadRef("CloneSet", "default", "web")

@@ -6,12 +6,12 @@ from dataclasses import replace
 import pytest
 
 from descheduler.reporting.reporter import encode_state
+from evaluation.rbac import Grant, Rights
 from extender.caches import decode_report
 from policies.model.policy import enforcing_in
 from policies.values.status import CauseKind, State, Status
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, timestamp
-from simulator.kube.rbac import Grant, Rights
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycles import saturated_site
 from tests.descheduler.process.parts import runner

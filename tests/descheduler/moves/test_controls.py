@@ -4,7 +4,6 @@ import pytest
 
 from descheduler.plans.requests import FAILURE, PlanRequest
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After
 from sources.kube import leases
 from tests.descheduler.calls import at_call, calls_of_a_cycle, scene
 from tests.descheduler.cycles import refusals, saturated_site
@@ -12,6 +11,7 @@ from tests.descheduler.plans.site import paper
 from tests.descheduler.plans.under_way import attempts, released, started, two_victims
 from tests.descheduler.site import OWN
 from tests.descheduler.stops import BUSY, forbid_leases, heartbeat, kill_extender, pause, reject
+from tests.simulator.kube.faults import After
 
 HALTS = {"paused": pause, "policy-rejected": reject, "no-extender": kill_extender, "unreadable": forbid_leases}
 

@@ -10,12 +10,13 @@ from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionGate, RetryBackoff
 from descheduler.records.store import RecordStore
 from policies.values.evictions import RecordState, Refusal
-from simulator.kube.faults import Before, Fail, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from tests.descheduler.acts import EVICTIONS, RECORDS, Process, calls, records, states, victim
 from tests.descheduler.builders import WEB
 from tests.descheduler.conftest import PutPod
+from tests.simulator.kube.faults import Before, LostAnswer, LostRequest, Unconnected
 
 SOME = RetryBackoff(first=1.0, factor=2.0, longest=30.0, jitter=0.5)
 waits = st.none() | st.floats(0, 300)

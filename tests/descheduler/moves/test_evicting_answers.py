@@ -9,12 +9,13 @@ from descheduler.evictor import AnswerKind
 from policies.eviction.checks.limits import PDB
 from policies.values.evictions import RecordState, Refusal
 from simulator.clock import ManualClock
-from simulator.kube.faults import After, Fail, LostAnswer
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from tests.descheduler.acts import EVICTIONS, RECORDS, Process, calls, records, states
 from tests.descheduler.conftest import PutPod
 from tests.raw import raw_pdb
+from tests.simulator.kube.faults import After, LostAnswer
 
 BUSY = Failure(429, "TooManyRequests", "busy")
 

@@ -6,12 +6,12 @@ from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt
 from policies.values.evictions import RecordState
 from simulator.clock import ManualClock
-from simulator.kube.faults import After, Before, Delayed
 from simulator.kube.server import ApiServer
 from tests.builders import make_pod
 from tests.descheduler.acts import EVICTIONS, RECORDS, Killed, Process, calls, is_going, killed, records, states, victim
 from tests.descheduler.conftest import PutPod
 from tests.raw import raw_pdb
+from tests.simulator.kube.faults import After, Before, Delayed
 
 
 def test_a_process_that_is_told_to_end_starts_nothing_new(server: ApiServer, put_pod: PutPod) -> None:

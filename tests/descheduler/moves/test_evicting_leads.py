@@ -1,10 +1,10 @@
 """Only who holds the Lease acts; observing needs none and calls nothing."""
 
 from simulator.clock import ManualClock
-from simulator.kube.faults import After, Unconnected
 from simulator.kube.server import ApiServer
 from tests.descheduler.acts import EVICTIONS, LEASES, RECORDS, Process, calls, records
 from tests.descheduler.conftest import PutPod
+from tests.simulator.kube.faults import After, Unconnected
 
 
 def test_without_the_lease_nothing_is_read_written_or_called(server: ApiServer, put_pod: PutPod) -> None:

@@ -20,10 +20,10 @@ from descheduler.records.store import RecordStore
 from policies.eviction.reservations import with_reservation
 from policies.model.eviction import Steering
 from policies.values.evictions import Refusal
-from simulator.kube.faults import After, Unconnected
 from tests.builders import make_pod
 from tests.descheduler.acts import EVICTIONS, calls, states, victim
 from tests.policies.situations import make_policy
+from tests.simulator.kube.faults import After, Unconnected
 
 
 @pytest.fixture

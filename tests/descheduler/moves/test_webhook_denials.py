@@ -4,11 +4,12 @@ import math
 
 import pytest
 
-from simulator.kube.faults import Fail, LostRequest
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.cycles import refusals
 from tests.descheduler.plans.under_way import started, two_victims
 from tests.descheduler.site import Site, policy
+from tests.simulator.kube.faults import LostRequest
 
 DENIAL = 'admission webhook "cleaner.example.invalid" denied the request: the operator will restart this pod'
 TIMEOUT = 'Internal error occurred: failed calling webhook "cleaner.example.invalid": context deadline exceeded'

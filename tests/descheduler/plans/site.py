@@ -25,13 +25,13 @@ from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Proof, Solution, Stop
+from evaluation.rbac import Rights
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.plans import Plan, PlanSlot
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.kube.objects import Raw
-from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import decode_plan, decode_slot
 from sources.kube.workloads import ScaleReader

@@ -10,13 +10,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from simulator.kube.faults import Before, Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail, InjectedFault
 from simulator.kube.objects import Failure
 from tests.depth import depth
 from tests.descheduler.calls import Killed, asked_twice, uid_of
 from tests.descheduler.cycles import most_within
 from tests.descheduler.plans.site import Site, plan_policy
 from tests.raw import raw_node, raw_pdb, raw_pod
+from tests.simulator.kube.faults import Before, Delayed, LostAnswer, LostRequest, Unconnected
 
 WINDOW: Final = 600.0
 PATHS: Final = (

@@ -5,11 +5,12 @@ from typing import Any
 import pytest
 
 from descheduler.solver.solution import Proof
-from simulator.kube.faults import Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import abort, released, started
 from tests.raw import raw_pod
+from tests.simulator.kube.faults import Before
 
 
 def blocking(**plan: Any) -> Site:

@@ -13,12 +13,13 @@ from policies.plans.progress import Progress, progress
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.plans import Plan
-from simulator.kube.faults import Delayed, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from tests.descheduler.plans.site import Site, paper
 from tests.policies.plans.plan_builders import make_plan
 from tests.raw import raw_node, raw_pod
+from tests.simulator.kube.faults import Delayed
 from tests.sources.waiting import eventually
 
 MERGE = "application/merge-patch+json"

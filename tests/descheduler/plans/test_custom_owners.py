@@ -4,11 +4,11 @@ from collections.abc import Callable
 
 import pytest
 
-from simulator.kube.faults import After
 from simulator.kube.objects import Raw
 from tests.descheduler.plans.site import Site
 from tests.descheduler.plans.under_way import MERGE, released, started
 from tests.raw import raw_object, raw_pod, raw_replica_set, raw_template
+from tests.simulator.kube.faults import After
 
 pytestmark = pytest.mark.slow
 

@@ -5,11 +5,12 @@ from typing import Any
 import pytest
 
 from policies.values.plans import Plan, PlanPhase, PlanSlot
-from simulator.kube.faults import Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.custom_resources import encode_plan, encode_slot
 from tests.descheduler.plans.site import OWN, Process, Site, paper
 from tests.descheduler.plans.under_way import in_phase, released, started
+from tests.simulator.kube.faults import Before
 
 
 def left_behind(site: Site, phase: PlanPhase, **changes: Any) -> Plan:

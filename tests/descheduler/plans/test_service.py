@@ -19,8 +19,7 @@ from policies.model.policy import Policy
 from policies.plans import lifecycle
 from policies.values.cluster import PODS
 from policies.values.plans import PlanPhase
-from simulator.clock import SteppingEvent
-from simulator.kube.faults import Before, Fail, LostAnswer
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.informers import ObjectChange
 from sources.signals.reader import Inventory
@@ -29,7 +28,9 @@ from tests.descheduler.plans.under_way import abort, attempts, in_phase, started
 from tests.descheduler.process.parts import PolicyInMemory
 from tests.descheduler.scripted import ScriptedSignals
 from tests.manifests import rights
+from tests.simulator.kube.faults import Before, LostAnswer
 from tests.sources.waiting import eventually
+from tests.stepping import SteppingEvent
 
 FOREVER = 600  # seconds that outlast any test
 

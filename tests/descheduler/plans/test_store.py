@@ -8,11 +8,12 @@ import pytest
 from descheduler.plans.store import PlanSlotStore, PlanStore, SlotTaken, closed
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, PlanProgress
 from simulator.clock import ManualClock
-from simulator.kube.faults import Before, Delayed, Fail, LostAnswer, LostRequest
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import decode_slot
 from sources.kube.decode.fields import MalformedObject
+from tests.simulator.kube.faults import Before, Delayed, LostAnswer, LostRequest
 
 OWN = "bayplan-system"
 ENTRY = PlanEntry(action=PlanAction.PLACE, namespace="shop", pod="web-0", uid="u1", target="n1")

@@ -8,11 +8,11 @@ from descheduler.process.config import DeschedulerConfig
 from descheduler.process.cycle_runner import CycleRunner
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from simulator.clock import SteppingEvent
 from sources.signals.reader import Inventory
 from tests.descheduler.scripted import ScriptedSignals
 from tests.descheduler.site import OWN, Process, Site
 from tests.manifests import rights
+from tests.stepping import SteppingEvent
 
 
 @dataclass

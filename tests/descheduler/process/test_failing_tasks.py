@@ -13,7 +13,6 @@ from descheduler.process.config import DeschedulerConfig
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
 from descheduler.process.service import Process
 from policies.model.loading import LoadedPolicy
-from simulator.clock import SteppingEvent
 from sources.kube.api import Unreachable
 from sources.liveness import Liveness
 from sources.runtime import supervise
@@ -22,6 +21,7 @@ from tests.crashing import PRIVATE_POD, probe
 from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import OWN
 from tests.manifests import rights
+from tests.stepping import SteppingEvent
 
 
 @pytest.fixture

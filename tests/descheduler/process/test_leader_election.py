@@ -8,10 +8,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from descheduler.process.leader_election import Elector, LeaseSettings
-from simulator.clock import ManualClock, SteppingEvent
-from simulator.kube.faults import Before, Fail, LostAnswer, Unconnected
+from simulator.clock import ManualClock
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
+from tests.simulator.kube.faults import Before, LostAnswer, Unconnected
+from tests.stepping import SteppingEvent
 
 LEASES = "*/leases*"
 

@@ -19,7 +19,7 @@ from bayplan.exits import Exit
 from descheduler.process.cycle_runner import NotLeading
 from descheduler.process.service import Process
 from policies.model.loading import LoadedPolicy, policy_to_dict
-from simulator.kube.faults import After, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube import api
 from sources.policy_file import PolicyFile
@@ -28,6 +28,7 @@ from tests.descheduler.cycles import saturated_site
 from tests.descheduler.process.parts import PolicyInMemory, Signals, setting
 from tests.descheduler.removed_settings import HARMLESS, with_harmful_settings, write_policy
 from tests.descheduler.site import OWN, Site, policy
+from tests.simulator.kube.faults import After
 
 
 @dataclass

@@ -8,14 +8,15 @@ import pytest
 from descheduler.process.cycle_runner import NotLeading
 from descheduler.reporting.reporter import Reporter
 from policies.model.loading import LoadedPolicy
-from simulator.clock import SteppingEvent
-from simulator.kube.faults import Fail, LostAnswer, LostRequest
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.api import Forbidden
 from tests.builders import NOW
 from tests.descheduler.cycles import saturated_site
 from tests.descheduler.process.parts import runner
 from tests.descheduler.site import Site, policy
+from tests.simulator.kube.faults import LostAnswer, LostRequest
+from tests.stepping import SteppingEvent
 
 
 @pytest.mark.slow

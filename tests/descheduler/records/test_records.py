@@ -12,13 +12,14 @@ from descheduler.records import store as record_list
 from descheduler.records.store import RecordsUnreadable
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Refusal, Verification
 from simulator.clock import START, ManualClock
-from simulator.kube.faults import After, Before, Fail, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from sources.kube import api
 from tests.builders import NOW
 from tests.descheduler.builders import landed, make_policy, make_record
 from tests.descheduler.records.stores import keeper, write
+from tests.simulator.kube.faults import After, Before, LostAnswer, LostRequest, Unconnected
 
 RECORDS = "*/evictionrecords*"
 UNKNOWN = EvictionAnswer(AnswerKind.UNKNOWN, "2 s passed")

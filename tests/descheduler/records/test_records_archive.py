@@ -5,9 +5,9 @@ import pytest
 from descheduler.evictor import AnswerKind, EvictionAnswer
 from descheduler.records.store import RecordStore, RecordsUnreadable
 from policies.values.evictions import Landing, RecordState, Verification
-from simulator.kube.faults import Unconnected
 from tests.descheduler.builders import make_record
 from tests.descheduler.records.stores import keeper, write
+from tests.simulator.kube.faults import Unconnected
 
 OLD = 110
 

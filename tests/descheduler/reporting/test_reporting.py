@@ -8,11 +8,12 @@ from descheduler.reporting.decisions import DecisionKind, EvictionDecision
 from descheduler.reporting.reporter import NAME, Reporter, last_run, updated_totals
 from policies.values.evictions import Landing
 from policies.values.plans import Plan, PlanPhase
-from simulator.kube.faults import Before, Fail, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from tests.builders import make_pod
 from tests.descheduler.builders import landed, make_record, result
+from tests.simulator.kube.faults import Before, Unconnected
 
 
 def line(

@@ -13,12 +13,12 @@ from policies.totals.adding import add_entries, open_account
 from policies.totals.following import MOST_FOLLOWED
 from policies.values.gains import Followed, FollowedMove, Miss
 from policies.values.totals import DAY, Entry, Figure
-from simulator.kube.faults import After, Before, LostAnswer, LostRequest
 from simulator.kube.objects import merged
 from sources.kube.report.clock_leap import CLOCK_LEAP
 from sources.kube.report.totals import DAILY_TOTALS, decode_account, decode_daily_totals
 from tests.descheduler.cycles import saturated_site
 from tests.descheduler.site import OWN
+from tests.simulator.kube.faults import After, Before, LostAnswer, LostRequest
 from tests.totals import totals_in
 
 REPORTS = "*/deschedulerreports*"

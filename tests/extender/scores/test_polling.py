@@ -29,7 +29,7 @@ from policies.model.signals import Prometheus, ResourceSignal, Signals
 from policies.model.slos import Slo
 from policies.values.cluster import Node
 from policies.values.signals import Confidence, SignalHistory
-from simulator.clock import ManualClock, SteppingEvent
+from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.runtime import Health, TaskState
 from sources.signals.metrics_server_history import KeptUsageReader
@@ -42,6 +42,7 @@ from tests.extender.scores.polled import FakeSource, make_memory
 from tests.policies.placement.measured import make_history
 from tests.sources.http_fake import FOREVER, HttpFake, Reply, serve
 from tests.sources.waiting import eventually
+from tests.stepping import SteppingEvent
 
 
 def make_poller(clock: ManualClock) -> tuple[Poller, ReplicaState, FakeSource]:

@@ -4,11 +4,11 @@ import threading
 
 import pytest
 
+from evaluation.rbac import rights_of
 from extender.http.admin import create_admin_app
 from extender.scores.polling import Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from simulator.kube.objects import timestamp
-from simulator.kube.rbac import rights_of
 from simulator.kube.server import ApiServer, NonBlockingApi
 from simulator.services import policy_file
 from tests.extender.replica_inputs import OWN, PENDING, POLICY

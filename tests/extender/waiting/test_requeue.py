@@ -9,13 +9,15 @@ from extender.replica_state import ReplicaState
 from extender.waiting.pods import PlanWait, WaitingPod
 from extender.waiting.requeue import ANNOTATION, OwnPod, Waker
 from policies.values.plans import PlanSlot
-from simulator.clock import ManualClock, SteppingEvent
-from simulator.kube import faults
+from simulator.clock import ManualClock
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from tests.extender.scores.polled import make_memory
 from tests.policies.plans.making import make_plan, make_quota
 from tests.raw import raw_pod
+from tests.simulator.kube.faults import Unconnected
+from tests.stepping import SteppingEvent
 
 OWN = OwnPod("bayplan-system", "extender-0")
 
@@ -190,7 +192,7 @@ def test_a_wake_that_failed_is_tried_again_and_told_meanwhile(
 ) -> None:
     waker = make_waker(api, memory, clock)
     put_to_sleep(memory)
-    api.faults.add(faults.Fail(Failure(403, "Forbidden", "no")), method="PATCH", path="*/pods/*", times=2)
+    api.faults.add(Fail(Failure(403, "Forbidden", "no")), method="PATCH", path="*/pods/*", times=2)
     memory.nudged.set()
 
     assert not waker.step()
@@ -210,7 +212,7 @@ def test_a_wake_that_failed_is_tried_again_and_told_meanwhile(
 def test_a_time_that_failed_to_wake_is_due_again(api: ApiServer, memory: ReplicaState, clock: ManualClock) -> None:
     waker = make_waker(api, memory, clock)
     put_to_sleep(memory, wakes=0.0)
-    api.faults.add(faults.Unconnected(), method="PATCH", times=1)
+    api.faults.add(Unconnected(), method="PATCH", times=1)
 
     waker.run(SteppingEvent(clock, stop_at=3.0))
 

@@ -2,11 +2,11 @@
 
 import pytest
 
+from evaluation.rbac import Rights, rights_of
 from extender.waiting.requeue_after_veto import VetoWaker
 from extender.waiting.vetoes import Veto, VetoedPods
-from simulator.kube import faults
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
-from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.server import ApiServer, NonBlockingApi
 from sources.kube.api import ApiResponse
 from sources.kube.decode.pods import decode_lean_pod
@@ -14,6 +14,7 @@ from tests.builders import make_pod
 from tests.extender.scores.polled import make_memory
 from tests.manifests import NAMESPACE, component
 from tests.raw import raw_pod
+from tests.simulator.kube.faults import After, LostAnswer, Unconnected
 
 PATH = "/api/v1/namespaces/shop/pods/urgent"
 
@@ -83,7 +84,7 @@ def test_nomination_by_kube_scheduler_is_left_alone(scene):
 
 
 def test_nomination_that_kube_scheduler_makes_in_between_is_not_taken_back(scene):
-    scene.server.faults.add(faults.After(lambda: scene.nominate("n2")), method="PATCH", user="extender")
+    scene.server.faults.add(After(lambda: scene.nominate("n2")), method="PATCH", user="extender")
     scene.node = "n1"
 
     scene.run()
@@ -93,9 +94,9 @@ def test_nomination_that_kube_scheduler_makes_in_between_is_not_taken_back(scene
 
 def test_nomination_is_taken_back_after_a_failed_try(scene):
     def fail_next_patch():
-        scene.server.faults.add(faults.Unconnected(), method="PATCH")
+        scene.server.faults.add(Unconnected(), method="PATCH")
 
-    scene.server.faults.add(faults.After(fail_next_patch), method="PATCH")
+    scene.server.faults.add(After(fail_next_patch), method="PATCH")
     scene.node = "n1"
 
     scene.run()
@@ -105,7 +106,7 @@ def test_nomination_is_taken_back_after_a_failed_try(scene):
 
 
 def test_nomination_is_taken_back_if_its_answer_was_lost(scene):
-    scene.server.faults.add(faults.LostAnswer(), method="PATCH")
+    scene.server.faults.add(LostAnswer(), method="PATCH")
     scene.node = "n1"
 
     scene.run()
@@ -119,7 +120,7 @@ def test_nomination_is_taken_back_although_somebody_annotates_the_pod(scene):
         body = {"metadata": {"annotations": {"note": "hello"}}}
         scene.server.request("PATCH", PATH, body=body, content_type="application/merge-patch+json")
 
-    scene.server.faults.add(faults.After(annotate), method="PATCH", user="extender")
+    scene.server.faults.add(After(annotate), method="PATCH", user="extender")
     scene.node = "n1"
 
     scene.run()
@@ -156,7 +157,7 @@ def test_the_restricted_right_to_nominate_is_not_relied_on(clock):
 
 
 def test_after_a_refusal_by_admission_nothing_more_is_tried(scene):
-    scene.server.faults.add(faults.Fail(Failure(403, "Forbidden", "denied")), method="PATCH")
+    scene.server.faults.add(Fail(Failure(403, "Forbidden", "denied")), method="PATCH")
     scene.node = "n1"
 
     scene.run()

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import yaml
 
+from evaluation.rbac import Rights, rights_of
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import NO_EVICT, OPENED_BECAUSE
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.cluster import node
 from simulator.kube.objects import merged
-from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.writes import is_ready
 from simulator.services import OWN, SimulatedDescheduler, SolvePace
 from sources.kube.api import Unreachable

@@ -10,12 +10,12 @@ from policies.values.pods import NO_EVICT
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import budget, deployment, node
 from simulator.controllers.workloads import DEPLOYMENTS
-from simulator.kube.faults import LostAnswer
 from simulator.kube.objects import merged
 from simulator.kube.writes import PODS, is_ready
 from simulator.loads import Profile
 from tests.depth import depth
 from tests.scenarios.consolidation.closing import PINNED, SpareNode
+from tests.simulator.kube.faults import LostAnswer
 
 HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
 FOREIGN = {"key": "example.com/audit", "effect": "PreferNoSchedule"}

@@ -17,7 +17,7 @@ from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import deployment, node
 from simulator.controllers.daemons import DaemonSets
 from simulator.controllers.workloads import DEPLOYMENTS
-from simulator.kube.faults import Before, Fail, LostAnswer, LostRequest
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
 from simulator.kube.writes import evict
 from simulator.prometheus import SimulatedPrometheus
@@ -26,6 +26,7 @@ from tests.depth import depth
 from tests.scenarios.consolidation.closing import PINNED, POLICY, QUICK, Kill, SpareNode, pause
 from tests.scenarios.plans.outcomes import plans
 from tests.scenarios.settings import SHIPPED_SIGNALS
+from tests.simulator.kube.faults import Before, LostAnswer, LostRequest
 
 HOST = "kubernetes.io/hostname"
 NODE_PATCH = {"method": "PATCH", "path": "/api/v1/nodes/*"}

@@ -7,10 +7,10 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from simulator.kube.faults import Unconnected
 from simulator.services import OWN
 from sources.kube.custom_resources import decode_slot
 from tests.scenarios.consolidation.closing import SpareNode
+from tests.simulator.kube.faults import Unconnected
 
 pytestmark = pytest.mark.slow
 # The verb and the resource of the call that takes each step.

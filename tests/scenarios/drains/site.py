@@ -5,12 +5,12 @@ from types import SimpleNamespace
 
 import yaml
 
+from evaluation.rbac import Rights, rights_of
 from policies.values.controls import Pause
 from policies.values.workload_kinds import find_mark
 from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.drains import SimulatedDrain
 from simulator.kube.objects import kind_named, merged
-from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.writes import is_ready
 from simulator.services import OWN, SimulatedDescheduler, policy_file
 from simulator.webhooks import SimulatedWebhook

@@ -9,8 +9,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from simulator.cluster import node
-from simulator.kube.faults import After, LostAnswer, LostRequest, Unconnected
 from tests.scenarios.drains.site import DrainSite
+from tests.simulator.kube.faults import After, LostAnswer, LostRequest, Unconnected
 
 pytestmark = pytest.mark.slow
 

@@ -11,9 +11,10 @@ from descheduler.records.store import RecordStore
 from policies.values.drains import HoldPhase
 from policies.values.surges import DELETION_COST
 from simulator.cluster import node
-from simulator.kube.faults import Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.writes import Failure
 from simulator.services import OWN
+from tests.simulator.kube.faults import Before
 
 pytestmark = pytest.mark.slow
 

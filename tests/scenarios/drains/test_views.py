@@ -7,6 +7,7 @@ import pytest
 
 from bayplan.cluster.live_sources import LiveSources
 from bayplan.explain.inputs import LiveInputs
+from evaluation.rbac import rights_of
 from extender.caches import CompiledPolicy
 from extender.page.drains import HoldWatch
 from extender.replica_state import ReplicaState
@@ -14,7 +15,6 @@ from policies.drains.holds import is_detached_for_drain
 from policies.drains.summary import describe_holds
 from policies.model.loading import dump, load
 from policies.values.drains import HoldPhase
-from simulator.kube.rbac import rights_of
 from simulator.kube.server import NonBlockingApi
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import OWN

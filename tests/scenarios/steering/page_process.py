@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from evaluation.rbac import rights_of
 from extender.service import ExtenderService
-from simulator.kube.rbac import rights_of
 from simulator.services import OWN, NonBlockingApi, SimulatedExtender, policy_file
 from tests.manifests import FILES, documents
 from tests.raw import raw_pod

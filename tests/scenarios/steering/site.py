@@ -2,10 +2,10 @@
 
 import yaml
 
+from evaluation.rbac import rights_of
 from evaluation.stage import Stage, make_node
 from policies.values.steering import STEERED_TO
 from simulator.kube.objects import merged
-from simulator.kube.rbac import rights_of
 from simulator.services import OWN, policy_file
 from simulator.webhooks import SimulatedWebhook
 from sources.kube.custom_resources import decode_record

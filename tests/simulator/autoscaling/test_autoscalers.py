@@ -4,10 +4,10 @@ from functools import partial
 
 import pytest
 
+from evaluation.replica_autoscaler import ReplicaAutoscaler
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import DELETION_CANDIDATE
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup, ScalingLog
-from simulator.autoscaling.replicas import ReplicaAutoscaler
 from simulator.cluster import SimulatedCluster, budget, daemon_set, deployment, node
 from simulator.kube.objects import merged
 

@@ -1,9 +1,10 @@
 """Clusters with controllers, and what tests of these do to them."""
 
 from simulator.clock import ManualClock
-from simulator.controllers.standard import Kubelets, standard_controllers
+from simulator.controllers.standard import Kubelets
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
+from tests.simulator.controllers.binder import controllers_with_binder
 
 MERGE = "application/merge-patch+json"
 APPS = "/apis/apps/v1/namespaces/default"
@@ -11,7 +12,7 @@ APPS = "/apis/apps/v1/namespaces/default"
 
 def cluster(clock: ManualClock, node: str | None = "n2", **options: float) -> ApiServer:
     kubelets = Kubelets(start_after=options.pop("start_after", 0.0))
-    return ApiServer(clock, controllers=standard_controllers(lambda _: node, kubelets=kubelets), **options)
+    return ApiServer(clock, controllers=controllers_with_binder(lambda _: node, kubelets=kubelets), **options)
 
 
 def pods(api: ApiServer) -> dict[str, Raw]:

@@ -3,10 +3,11 @@
 import pytest
 
 from simulator.clock import ManualClock
-from simulator.controllers.standard import Kubelets, standard_controllers
+from simulator.controllers.standard import Kubelets
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from tests.raw import raw_node, raw_pdb, raw_pod, raw_workload
+from tests.simulator.controllers.binder import controllers_with_binder
 from tests.simulator.controllers.clusters import cluster, evict, found, pods
 
 
@@ -124,7 +125,7 @@ def test_pod_that_fails_its_probe_is_running_and_not_ready(clock: ManualClock) -
 
 def test_pod_without_a_place_is_unschedulable_until_a_node_changes(clock: ManualClock) -> None:
     nodes: list[str] = []
-    api = ApiServer(clock, controllers=standard_controllers(lambda _: nodes[0] if nodes else None))
+    api = ApiServer(clock, controllers=controllers_with_binder(lambda _: nodes[0] if nodes else None))
     api.put(raw_pod("a", node=None, owner=None))
     waiting = pods(api)["a"]["status"]["conditions"]
 

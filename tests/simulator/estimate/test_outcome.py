@@ -5,9 +5,9 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from evaluation.recorded.buoyancy_rule import BuoyancyStrategy
 from policies.model.eviction import Limit
 from policies.model.loading import load, load_preset
-from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.history import ClusterHistory, fill_gaps
 from simulator.estimate.outcome import estimate

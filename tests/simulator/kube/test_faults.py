@@ -5,14 +5,15 @@ from math import inf
 import pytest
 
 from simulator.clock import ManualClock
-from simulator.kube import faults
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from sources.kube.api import AlreadyExists, Forbidden, TimedOut, TooManyRequests, Unreachable
 from tests.raw import raw_pod
+from tests.simulator.kube.faults import After, Before, Delayed, LostAnswer, LostRequest, Unconnected
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/bayplan-system/leases"
-BUSY = faults.Fail(Failure(429, "TooManyRequests", "busy", retry_after=2))
+BUSY = Fail(Failure(429, "TooManyRequests", "busy", retry_after=2))
 
 
 def create(api: ApiServer, name: str = "a", user: str = "test", timeout: float = 10.0) -> None:
@@ -38,9 +39,9 @@ def test_the_next_calls_fail_and_then_they_work(api: ApiServer) -> None:
 
 
 def test_only_what_matches_meets_a_fault(api: ApiServer) -> None:
-    api.faults.add(faults.Unconnected(), path="*/pods", times=inf)
-    api.faults.add(faults.Unconnected(), method="DELETE", times=inf)
-    api.faults.add(faults.Unconnected(), user="replica-1", times=inf)
+    api.faults.add(Unconnected(), path="*/pods", times=inf)
+    api.faults.add(Unconnected(), method="DELETE", times=inf)
+    api.faults.add(Unconnected(), user="replica-1", times=inf)
 
     create(api, user="replica-2")
     with pytest.raises(Unreachable, match="connection refused"):
@@ -61,7 +62,7 @@ def test_healing_ends_every_fault(api: ApiServer) -> None:
 
 
 def test_lost_answer_has_its_effect(api: ApiServer, clock: ManualClock) -> None:
-    api.faults.add(faults.LostAnswer())
+    api.faults.add(LostAnswer())
 
     with pytest.raises(TimedOut, match="no answer within 3 s"):
         create(api, timeout=3)
@@ -71,7 +72,7 @@ def test_lost_answer_has_its_effect(api: ApiServer, clock: ManualClock) -> None:
 
 
 def test_lost_request_has_none(api: ApiServer, clock: ManualClock) -> None:
-    api.faults.add(faults.LostRequest())
+    api.faults.add(LostRequest())
 
     with pytest.raises(TimedOut, match="no answer within 3 s"):
         create(api, timeout=3)
@@ -81,7 +82,7 @@ def test_lost_request_has_none(api: ApiServer, clock: ManualClock) -> None:
 
 
 def test_short_delay_only_takes_time(api: ApiServer, clock: ManualClock) -> None:
-    api.faults.add(faults.Delayed(2))
+    api.faults.add(Delayed(2))
 
     create(api, timeout=3)
 
@@ -90,7 +91,7 @@ def test_short_delay_only_takes_time(api: ApiServer, clock: ManualClock) -> None
 
 
 def test_call_delayed_beyond_its_timeout_arrives_later(api: ApiServer, clock: ManualClock) -> None:
-    api.faults.add(faults.Delayed(60))
+    api.faults.add(Delayed(60))
 
     with pytest.raises(TimedOut):
         create(api, timeout=3)
@@ -101,7 +102,7 @@ def test_call_delayed_beyond_its_timeout_arrives_later(api: ApiServer, clock: Ma
 
 
 def test_late_call_that_fails_troubles_nobody(api: ApiServer, clock: ManualClock) -> None:
-    api.faults.add(faults.Delayed(60))
+    api.faults.add(Delayed(60))
 
     with pytest.raises(TimedOut):
         create(api, timeout=3)
@@ -112,7 +113,7 @@ def test_late_call_that_fails_troubles_nobody(api: ApiServer, clock: ManualClock
 
 
 def test_another_process_acts_just_before(api: ApiServer) -> None:
-    api.faults.add(faults.Before(lambda: create(api, user="other")), user="test")
+    api.faults.add(Before(lambda: create(api, user="other")), user="test")
 
     with pytest.raises(AlreadyExists):
         create(api)
@@ -122,7 +123,7 @@ def test_process_dies_between_effect_and_answer(api: ApiServer) -> None:
     def die() -> None:
         raise SystemExit(137)
 
-    api.faults.add(faults.After(die))
+    api.faults.add(After(die))
 
     with pytest.raises(SystemExit):
         create(api)
@@ -131,7 +132,7 @@ def test_process_dies_between_effect_and_answer(api: ApiServer) -> None:
 
 
 def test_opening_of_a_watch_meets_its_fault(api: ApiServer) -> None:
-    denied = faults.Fail(Failure(403, "Forbidden", "pods is forbidden"))
+    denied = Fail(Failure(403, "Forbidden", "pods is forbidden"))
     api.faults.add(denied, method="WATCH", path="/api/v1/pods")
 
     api.request("GET", "/api/v1/pods")

@@ -10,11 +10,12 @@ from hypothesis import strategies as st
 
 from policies.values import cluster
 from policies.values.cluster import Cluster
-from simulator.kube.faults import After, Before, Fail, LostAnswer, LostRequest
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, Raw
 from sources.kube.listing import list_cluster
 from tests.depth import depth
 from tests.raw import raw_node, raw_pdb, raw_pod
+from tests.simulator.kube.faults import After, Before, LostAnswer, LostRequest
 from tests.sources.kube.driven import WATCHED, Driven
 
 # The silence after which a watch is broken off, the longest pause before the next try, and what its pages may take.

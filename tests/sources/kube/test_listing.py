@@ -8,12 +8,13 @@ import pytest
 from policies.values import cluster
 from policies.values.cluster import PDBS, WorkloadRef
 from simulator.clock import ManualClock
-from simulator.kube.faults import After, Fail, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, expired
 from simulator.kube.server import ApiServer
 from sources.kube import listing
 from sources.kube.api import Forbidden, Gone, ServerTime, Undecodable, Unreachable
 from sources.kube.listing import list_cluster, list_kind, list_raw
+from tests.simulator.kube.faults import After, Unconnected
 from tests.sources.kube.api_fake import ScriptedApi
 from tests.sources.kube.raw import raw_node, raw_owned, raw_pod
 

@@ -11,12 +11,13 @@ import pytest
 
 from policies.values.cluster import Node
 from simulator.clock import ManualClock
-from simulator.kube.faults import After, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from sources.kube import listing
 from sources.kube.api import Gone, ServerError, Undecodable
 from sources.kube.reflector import Reflector
+from tests.simulator.kube.faults import After
 from tests.sources.kube.api_fake import ScriptedApi
 from tests.sources.kube.raw import raw_node
 from tests.sources.waiting import eventually

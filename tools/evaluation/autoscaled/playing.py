@@ -14,12 +14,12 @@ from evaluation.experiments import Figures
 from evaluation.recorded.clusters import CORES, NAMESPACES
 from evaluation.recorded.services import START_UP, Pace, RecordedDemand
 from evaluation.recorded.traces import STEP
+from evaluation.replica_autoscaler import ReplicaAutoscaler
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.values.gains import HOT
 from policies.values.pods import SAFE_TO_EVICT
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup, ScalingLog
-from simulator.autoscaling.replicas import ReplicaAutoscaler
 from simulator.cluster import SimulatedCluster, budget, daemon_set, deployment, node, service
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.objects import Raw

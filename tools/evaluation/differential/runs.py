@@ -12,12 +12,12 @@ import yaml
 from evaluation.differential.acting import Player
 from evaluation.differential.outcomes import Outcome, Recorder
 from evaluation.differential.scenes import NAMESPACE, NEWCOMER, PRESET, Scene, Workload
+from evaluation.rbac import Rights, rights_of
 from policies.values.resources import milli
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import SimulatedCluster, budget, deployment, node, service
 from simulator.controllers.workloads import active
 from simulator.kube.objects import Raw, merged
-from simulator.kube.rbac import Rights, rights_of
 from simulator.kube.server import ApiServer
 from simulator.loads import Profile
 from simulator.services import OWN, SimulatedDescheduler, SolvePace, policy_file

@@ -8,10 +8,10 @@ from typing import Final
 import yaml
 
 from evaluation.recorded import peers
+from evaluation.recorded.buoyancy_rule import BuoyancyStrategy
 from policies.buoyancy.expected_overload import risk_model
 from policies.model.loading import load, load_preset
 from policies.model.policy import Policy
-from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.overload import OverloadStrategy
 from simulator.kube.objects import Raw, merged

@@ -3,11 +3,11 @@
 from functools import partial
 from typing import Final
 
+from evaluation.replica_autoscaler import ReplicaAutoscaler
 from evaluation.spread import manifests
 from evaluation.spread.demand import DailyDemand
 from evaluation.spread.drawing import TRAFFIC_FACTOR
 from evaluation.spread.scenes import Event, EventKind, Scene, Workload, node_name
-from simulator.autoscaling.replicas import ReplicaAutoscaler
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer

@@ -8,7 +8,7 @@ from descheduler.evictor import AnswerKind
 from policies.model.drains import Drains
 from policies.values.drains import HoldPhase, mark_of
 from policies.values.surges import MOVE, TEMPLATE_HASH, Cause, SurgePhase
-from simulator.kube.faults import Fail, LostRequest, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
 from sources.kube.decode.pods import decode_lean_pod
 from sources.kube.holds import HoldStore
@@ -17,6 +17,7 @@ from tests.descheduler.moves.surge.steps import Move
 from tests.descheduler.site import EXTENDER, OWN
 from tests.descheduler.surging import layout, pods
 from tests.policies.drains.cases import make_hold
+from tests.simulator.kube.faults import LostRequest, Unconnected
 
 
 @pytest.fixture

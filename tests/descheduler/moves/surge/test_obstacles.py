@@ -3,11 +3,11 @@
 import pytest
 
 from descheduler.moves.surge.obstacles import PATCH_FAILED, ObstacleFinder
+from evaluation.rbac import Rights
 from policies.values.messages import CheckCause, PatchCause, cause_of
 from policies.values.workload_kinds import ROLLOUT
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
-from simulator.kube.rbac import Rights
 from tests.builders import make_pod
 from tests.descheduler.builders import WEB
 from tests.descheduler.moves.surge.steps import ADMISSION_POLICY, owned_replica_set

@@ -3,12 +3,12 @@
 import pytest
 
 from descheduler.reporting.decisions import DecisionKind
+from evaluation.rbac import Rights
 from policies.values.pods import NO_EVICT
 from policies.values.surges import SURGE
 from simulator.cluster import deployment
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import kind_named, merged
-from simulator.kube.rbac import Rights
 from tests.descheduler.site import Site, policy
 from tests.descheduler.surging import PROBE, as_rollout, layout, pods, surge, surge_rights
 

@@ -10,7 +10,7 @@ from policies.values.controls import Pause
 from policies.values.drains import HoldPhase
 from policies.values.evictions import Refusal
 from policies.values.surges import MOVE, Autoscaler, Cause, SurgePhase
-from simulator.kube.faults import Fail, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
 from sources.kube.decode.pods import decode_lean_pod
 from sources.kube.holds import HoldStore
@@ -21,6 +21,7 @@ from tests.descheduler.site import OWN
 from tests.descheduler.surging import layout, pods
 from tests.policies.drains.cases import make_hold
 from tests.raw import raw_object
+from tests.simulator.kube.faults import Unconnected
 
 
 @pytest.fixture

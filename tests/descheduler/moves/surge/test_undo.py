@@ -6,13 +6,13 @@ from contextlib import suppress
 import pytest
 
 from descheduler.moves.surge import patches
+from evaluation.rbac import Rights
 from policies.surge.transitions import in_phase
 from policies.values.pods import NO_EVICT
 from policies.values.surges import DELETION_COST, DETACHED, Cause
 from policies.values.workload_kinds import DEPLOYMENT
-from simulator.kube.faults import Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import merged
-from simulator.kube.rbac import Rights
 from simulator.kube.writes import Failure
 from sources.kube.api import Forbidden
 from sources.kube.leases import RESERVATIONS
@@ -20,6 +20,7 @@ from tests.descheduler.moves.surge.steps import CHANGES, POD, is_controlled, sta
 from tests.descheduler.site import EXTENDER, OWN, policy
 from tests.descheduler.surging import layout, names, pods, single, surge
 from tests.raw import raw_pdb
+from tests.simulator.kube.faults import Before
 
 
 def landed(replicas=3):

@@ -7,13 +7,14 @@ import pytest
 
 from descheduler.reporting.decisions import DecisionKind
 from simulator.kube.encoding import manifest
-from simulator.kube.faults import Before, Fail, LostAnswer
+from simulator.kube.faults import Fail
 from simulator.kube.writes import Failure
 from tests.descheduler.moves.surge.steps import CHANGES, POD, is_controlled, started, undoer, unready
 from tests.descheduler.site import OWN
 from tests.descheduler.surging import layout, pods, single, surge
 from tests.manifests import rights
 from tests.raw import raw_pdb
+from tests.simulator.kube.faults import Before, LostAnswer
 
 
 def pod_writes(site):

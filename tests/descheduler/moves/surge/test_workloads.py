@@ -8,12 +8,13 @@ from descheduler.reporting.decisions import DecisionKind
 from descheduler.reporting.reporter import last_run
 from policies.values.surges import DETACHED, SURGE
 from policies.values.workload_kinds import DEPLOYMENT
-from simulator.controllers.standard import Kubelets, standard_controllers
+from simulator.controllers.standard import Kubelets
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.faults import Fail
 from simulator.kube.writes import Failure
 from tests.descheduler.moves.surge.steps import CHANGES, POD, autoscale, is_controlled, started
 from tests.descheduler.surging import layout, names, pods, single, surge
+from tests.simulator.controllers.binder import controllers_with_binder
 
 DAY = 86_400
 
@@ -26,7 +27,7 @@ def edit(site, **spec):
 def start_no_more_pods(site):
     """Let new pods run, but never become Ready."""
     kubelets = Kubelets(start_after=2, gets_ready=lambda _: False)
-    site.server.replace_controllers(*standard_controllers(site._place, kubelets=kubelets))
+    site.server.replace_controllers(*controllers_with_binder(site._place, kubelets=kubelets))
 
 
 def later(site, seconds):

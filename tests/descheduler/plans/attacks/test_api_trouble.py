@@ -4,7 +4,7 @@ from typing import Final
 
 import pytest
 
-from simulator.kube.faults import Before, Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail, InjectedFault
 from simulator.kube.objects import Failure
 from tests.descheduler.calls import writes
 from tests.descheduler.plans.execution.calls import at_call, calls_of_a_plan
@@ -12,6 +12,7 @@ from tests.descheduler.plans.execution.endings import told
 from tests.descheduler.plans.execution.ways import EVICTING, INSTALLING, REALISING
 from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import in_phase, released, started, two_victims
+from tests.simulator.kube.faults import Before, Delayed, LostAnswer, LostRequest, Unconnected
 
 ODD: Final[dict[str, InjectedFault]] = {
     "409": Fail(Failure(409, "Conflict", "no")),

@@ -15,12 +15,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.values.plans import Plan
-from simulator.kube.faults import Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail, InjectedFault
 from simulator.kube.objects import Failure
 from sources.kube.api import ApiResponse, KubeApi
 from tests.descheduler.plans.scheduling import Replica
 from tests.descheduler.plans.site import OWN, Process, Site, plan_policy
 from tests.descheduler.plans.under_way import MERGE, PATH, abort
+from tests.simulator.kube.faults import Delayed, LostAnswer, LostRequest, Unconnected
 
 UNSEEN: Final = 4.0
 _FLAGS: Final = {"kill replica": "dead", "cut replica": "cut", "deafen replica": "deaf"}

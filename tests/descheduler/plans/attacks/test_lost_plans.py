@@ -6,10 +6,11 @@ import pytest
 
 from descheduler.plans.requests import PlanRequest
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.plans.site import paper, plan_policy
 from tests.descheduler.plans.under_way import PATH, attempts, started
+from tests.simulator.kube.faults import Before
 
 
 @pytest.mark.slow

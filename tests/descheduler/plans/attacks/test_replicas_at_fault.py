@@ -7,12 +7,13 @@ import pytest
 from descheduler.plans.extender_leases import Replicas
 from policies.values.plans import PlanPhase
 from simulator.clock import ManualClock
-from simulator.kube.faults import After, Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
 from tests.descheduler.plans.leases import OWN, renew
 from tests.descheduler.plans.site import paper, plan_policy
 from tests.descheduler.plans.under_way import in_phase, released, started, two_victims
+from tests.simulator.kube.faults import After, Before
 
 
 def test_one_of_two_replicas_that_falls_silent_stops_the_evictions() -> None:

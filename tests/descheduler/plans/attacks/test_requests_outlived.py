@@ -6,10 +6,10 @@ import pytest
 
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.requests import PlanRequest, relief_request
-from simulator.kube.faults import After
 from tests.descheduler.plans.problem.loaded import standing
 from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import attempts, started, two_victims
+from tests.simulator.kube.faults import After
 
 MEASURED = LoadMeasurements(standings={"n2": standing("n2", 0.95)})
 

@@ -11,11 +11,12 @@ from descheduler.plans.dependencies import ClusterReader, ReadCluster
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import Victim
 from policies.values.plans import Plan
-from simulator.kube.faults import After, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.informers import ObjectChange
 from tests.descheduler.plans.site import Process, Site, plan_policy
 from tests.descheduler.plans.under_way import released, started, two_victims
+from tests.simulator.kube.faults import After
 
 
 @dataclass

@@ -2,10 +2,11 @@
 
 from functools import cache
 
-from simulator.kube.faults import Before, InjectedFault
+from simulator.kube.faults import InjectedFault
 from tests.descheduler.calls import nothing
 from tests.descheduler.plans.site import Site, paper
 from tests.descheduler.plans.under_way import started
+from tests.simulator.kube.faults import Before
 
 
 @cache

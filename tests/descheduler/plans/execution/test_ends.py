@@ -8,7 +8,6 @@ import pytest
 
 from descheduler.plans import end_reasons
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import Before
 from tests.descheduler.plans.execution.endings import told
 from tests.descheduler.plans.execution.ways import (
     EVICTING,
@@ -22,6 +21,7 @@ from tests.descheduler.plans.execution.ways import (
 )
 from tests.descheduler.plans.site import paper
 from tests.descheduler.plans.under_way import abort, in_phase, released, started, two_victims
+from tests.simulator.kube.faults import Before
 
 ROOT: Final = Path(__file__).parents[4]
 

@@ -10,7 +10,7 @@ from typing import Any, Final
 
 import pytest
 
-from simulator.kube.faults import After, Before, InjectedFault, RecordedCall
+from simulator.kube.faults import InjectedFault, RecordedCall
 from tests.descheduler.calls import (
     PROVES_NOTHING,
     PROVES_THAT_NOTHING_HAPPENED,
@@ -23,6 +23,7 @@ from tests.descheduler.calls import (
 from tests.descheduler.plans.execution.calls import at_call, calls_of_a_plan
 from tests.descheduler.plans.site import Process, Site, paper
 from tests.descheduler.plans.under_way import started
+from tests.simulator.kube.faults import After, Before
 
 pytestmark = pytest.mark.slow
 

@@ -3,9 +3,9 @@
 import pytest
 
 from descheduler.plans.execution.nominations import pending_nominations
+from evaluation.rbac import Rights, rights_of
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, Quota
-from simulator.kube.rbac import Rights, rights_of
 from simulator.scheduling.filters import diagnose
 from tests.builders import make_cluster, make_node, make_pod
 from tests.descheduler.plans.scheduling import Scheduler

@@ -3,10 +3,10 @@
 import pytest
 
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After
 from tests.descheduler.plans.site import Site
 from tests.descheduler.plans.under_way import MERGE, in_phase, released, started
 from tests.raw import raw_pod
+from tests.simulator.kube.faults import After
 
 NAMES = ("a", "b", "c")
 

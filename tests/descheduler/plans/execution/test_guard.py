@@ -18,12 +18,13 @@ from descheduler.plans.outcome import StopReason
 from policies.plans.trimming import ABSENT
 from policies.values.controls import Pause
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After, Fail, LostAnswer, LostRequest, Unconnected
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.leases import encode_pause
 from tests.descheduler.plans.execution.guarded import VICTIM, evict, word
 from tests.descheduler.plans.site import OWN
 from tests.descheduler.plans.under_way import abort
+from tests.simulator.kube.faults import After, LostAnswer, LostRequest, Unconnected
 
 
 def test_state_of_the_process_stops_the_plan_and_its_solver(site, guard):

@@ -26,7 +26,6 @@ from policies.plans.purposes.base import Exchange, PlacePendingPods, RelieveNode
 from policies.values.controls import Pause
 from policies.values.evictions import RecordState, Refusal
 from policies.values.surges import Surge, SurgePhase
-from simulator.kube.faults import Unconnected
 from simulator.kube.objects import merged
 from sources.kube.leases import encode_pause
 from tests.builders import make_pod
@@ -38,6 +37,7 @@ from tests.policies.drains.cases import MARKS
 from tests.policies.plans.plan_builders import make_plan
 from tests.policies.situations import make_candidate, make_record, make_situation
 from tests.raw import raw_namespace
+from tests.simulator.kube.faults import Unconnected
 
 
 class Outdated(PlacePendingPods):

@@ -6,11 +6,11 @@ from policies.values.other_namespaces import confined_to
 from policies.values.plans import PlanPhase
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.controllers.workloads import ReplicaSets
-from simulator.kube.faults import After, Before
 from simulator.kube.writes import is_ready
 from tests.descheduler.plans.site import paper
 from tests.descheduler.plans.under_way import in_phase, released, started, two_victims
 from tests.raw import raw_pdb, raw_pod
+from tests.simulator.kube.faults import After, Before
 
 pytestmark = pytest.mark.slow
 

@@ -5,10 +5,10 @@ from typing import Any
 import pytest
 
 from policies.values.plans import Plan, PlanPhase, PlanSlot
-from simulator.kube.faults import After, Before
 from sources.kube.custom_resources import encode_plan, encode_slot
 from tests.descheduler.plans.site import OWN, Process, Site, paper
 from tests.descheduler.plans.under_way import released, started
+from tests.simulator.kube.faults import After, Before
 
 BASE = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}"
 

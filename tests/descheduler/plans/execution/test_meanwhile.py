@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 import pytest
 
-from simulator.kube.faults import After
 from tests.descheduler.plans.site import OWN, Process, Site, plan_policy
 from tests.descheduler.plans.under_way import MERGE, other, released, started, two_victims
 from tests.raw import raw_csi_node, raw_deployment, raw_node, raw_pdb, raw_pod, raw_template
+from tests.simulator.kube.faults import After
 
 pytestmark = pytest.mark.slow
 

@@ -5,9 +5,9 @@ import pytest
 from descheduler.plans.execution.guard import retry_transient
 from descheduler.plans.outcome import StopReason
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import Before
 from tests.descheduler.plans.site import paper, plan_policy
 from tests.descheduler.plans.under_way import in_phase, released, started
+from tests.simulator.kube.faults import Before
 
 
 def test_process_that_is_told_to_stop_closes_its_plan() -> None:

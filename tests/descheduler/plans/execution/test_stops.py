@@ -5,11 +5,11 @@ from collections.abc import Callable
 import pytest
 
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After, Before, Delayed, LostAnswer
 from tests.descheduler.plans.execution.ways import BUDGET
 from tests.descheduler.plans.site import OWN, Site, paper
 from tests.descheduler.plans.under_way import MERGE, abort, in_phase, other, released, started, two_victims
 from tests.raw import raw_pdb, raw_pod
+from tests.simulator.kube.faults import After, Before, Delayed, LostAnswer
 
 
 def test_person_stops_a_plan_before_its_next_eviction() -> None:

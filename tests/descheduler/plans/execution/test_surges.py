@@ -10,13 +10,13 @@ from policies.plans.validation import validate_plan
 from policies.values.evictions import RecordState
 from policies.values.plans import PlanAction, PlanEntry
 from policies.values.surges import SURGE
-from simulator.kube.faults import Before
 from sources.kube import custom_resources
 from tests.descheduler.plans.execution.surge_site import NEVER, Surging, one_move
 from tests.descheduler.plans.site import OWN
 from tests.manifests import rights
 from tests.policies.situations import make_record
 from tests.raw import raw_object
+from tests.simulator.kube.faults import Before
 
 NO_SURGE = {"metadata": {"annotations": {SURGE: "false"}}}
 NO_FLOOR = {"minReadyReplicas": 0}

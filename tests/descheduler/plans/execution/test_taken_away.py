@@ -5,10 +5,11 @@ from typing import Any
 import pytest
 
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After, Before, Fail
+from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from tests.descheduler.plans.site import OWN, Site, paper
 from tests.descheduler.plans.under_way import MERGE, PATH, in_phase, released, started, two_victims
+from tests.simulator.kube.faults import After, Before
 
 SLOT = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}/planslots/active"
 AT_ONCE = 1.0

@@ -3,10 +3,10 @@
 import pytest
 
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After, Before, Delayed
 from tests.descheduler.plans.site import paper
 from tests.descheduler.plans.under_way import MERGE, in_phase, other, released, started, two_victims
 from tests.raw import raw_pdb
+from tests.simulator.kube.faults import After, Before, Delayed
 
 
 @pytest.mark.slow

@@ -5,11 +5,12 @@ from dataclasses import dataclass
 from typing import Final
 
 from policies.values.plans import PlanPhase
-from simulator.kube.faults import After, Before, Delayed, Fail, InjectedFault, LostAnswer
+from simulator.kube.faults import Fail, InjectedFault
 from simulator.kube.objects import Failure
 from tests.descheduler.plans.site import OWN, Process, Site, paper, plan_policy
 from tests.descheduler.plans.under_way import abort, in_phase, started, two_victims
 from tests.raw import raw_pod
+from tests.simulator.kube.faults import After, Before, Delayed, LostAnswer
 
 SERVER_ERROR: Final = Fail(Failure(500, "InternalError", "no"))
 EVICTION: Final = "*/eviction"

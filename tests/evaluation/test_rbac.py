@@ -2,9 +2,9 @@
 
 import pytest
 
+from evaluation.rbac import Grant, rights_of
 from simulator.kube.faults import RecordedCall
 from simulator.kube.objects import Raw, parse_path
-from simulator.kube.rbac import Grant, rights_of
 from simulator.kube.server import ApiServer
 from sources.kube.api import Forbidden
 from tests.raw import raw_lease, raw_object, raw_pod
