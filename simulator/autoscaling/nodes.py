@@ -4,7 +4,6 @@ It adds nodes for unschedulable pods, and drains and deletes those that have bee
 from the group's template, so they never inherit a taint.
 """
 
-import math
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -64,19 +63,6 @@ class ScalingLog:
     deleted: list[float] = field(default_factory=list)
     evicted: set[str] = field(default_factory=set)
     node_seconds: float = 0.0
-
-    def count_bought_again(self, *, within: float) -> int:
-        """Count the deletions that were followed by an order within so many seconds. Each order counts once."""
-        orders = iter(self.ordered)
-        count = 0
-        order = next(orders, math.inf)
-        for deleted in self.deleted:
-            while order < deleted:
-                order = next(orders, math.inf)
-            if order <= deleted + within:
-                count += 1
-                order = next(orders, math.inf)
-        return count
 
 
 class ClusterAutoscaler:

@@ -309,43 +309,16 @@ class ApiServer:
         finally:
             self._admitting = False
 
-    # ------------------------------------------------------------------ faults of watches and lists
+    # ------------------------------------------------------------------ shutting down
 
-    def compact(self) -> None:
-        """Discard all history, so that old resource versions and continue tokens get 410."""
-        with self._changed:
-            self._store.compact()
-            self._lister.compact()
-            self._changed.notify_all()
-
-    def end_watches(self, path: str = "*") -> int:
-        """End watches cleanly, as a server-side timeout would, and return how many were ended."""
-
-        def end(stream: Stream) -> None:
-            stream.ended = True
-
-        return self.watches.each(path, end)
-
-    def break_watches(self, path: str = "*") -> int:
-        """Reset the connection of every watch whose path matches, and return how many were reset."""
+    def close(self) -> None:
+        """Shut down: break all watches and refuse further connections."""
 
         def snap(stream: Stream) -> None:
             stream.broken = Interrupted(f"watch of {stream.path}: connection reset")
 
-        return self.watches.each(path, snap)
-
-    def freeze_watches(self, path: str = "*") -> int:
-        """Stall watches without closing them, as behind a dead load balancer."""
-
-        def freeze(stream: Stream) -> None:
-            stream.frozen = True
-
-        return self.watches.each(path, freeze)
-
-    def close(self) -> None:
-        """Shut down: break all watches and refuse further connections."""
         self._closed = True
-        self.break_watches()
+        self.watches.each("*", snap)
 
     # ------------------------------------------------------------------ serving
 

@@ -4,7 +4,7 @@ A `WsgiExtender` takes and returns the bytes of the protocol (`k8s.io/kube-sched
 names). It calls a WSGI application in this process, such as that of `extender.http.app.create_app`.
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from io import BytesIO
@@ -39,7 +39,7 @@ class ExtenderError(Exception):
 
 @dataclass(kw_only=True)
 class WsgiExtender:
-    """An entry in the `extenders` list of a KubeSchedulerConfiguration, with `nodeCacheCapable: true`.
+    """An entry in the `extenders` list of a KubeSchedulerConfiguration, which is `nodeCacheCapable` and `ignorable`.
 
     A call raises `ExtenderError` unless it gets status 200 in time. `latency` is the virtual time that a call takes,
     during which the scheduler is blocked. While `down` is set, every call fails at once.
@@ -47,9 +47,7 @@ class WsgiExtender:
 
     app: WSGIApplication
     name: str = "http://bayplan-extender/v1"
-    verbs: frozenset[str] = frozenset({"filter", "prioritize", "preempt"})
     weight: int = 1
-    ignorable: bool = True
     latency: float = 0.0
     timeout: float = TIMEOUT
     down: bool = False
@@ -115,13 +113,9 @@ class ExtenderChain:
         self.waited = 0.0
 
     def filter(self, info: PodInfo, found: Diagnosis) -> None:
-        """Remove the nodes that the extenders reject, calling them in order (`findNodesThatPassExtenders`).
-
-        Raises:
-            ExtenderError: an extender that is not `ignorable` returned no usable response.
-        """
+        """Remove the nodes that the extenders reject, calling them in order (`findNodesThatPassExtenders`)."""
         rows = self._cache.standing.rows
-        for extender in self._asked("filter"):
+        for extender in self._extenders:
             if not found.open.any():
                 return
             names = self._names(np.flatnonzero(found.open))
@@ -140,7 +134,7 @@ class ExtenderChain:
         """Return the sum of the extenders' weighted scores, on the plugins' scale. A failed call adds nothing."""
         rows = self._cache.standing.rows.row
         total = np.zeros(len(rows), np.int64)
-        for extender in self._asked("prioritize"):
+        for extender in self._extenders:
             body = _args(info, self._names(chosen))
             try:
                 reply = self._read(extender, "prioritize", extender.prioritize(body))
@@ -153,12 +147,8 @@ class ExtenderChain:
         return total[chosen]
 
     def preempt(self, info: PodInfo, candidates: Sequence[DryRunCandidate]) -> Sequence[DryRunCandidate]:
-        """Return the candidates and victims as revised by the extenders (`callExtenders`).
-
-        Raises:
-            ExtenderError: an extender that is not `ignorable` returned no usable response.
-        """
-        for extender in self._asked("preempt"):
+        """Return the candidates and victims as revised by the extenders (`callExtenders`)."""
+        for extender in self._extenders:
             reply = self._try(extender, partial(self._ask_preempt, info, candidates))
             if reply is not None:
                 candidates = reply
@@ -166,18 +156,13 @@ class ExtenderChain:
                 break
         return candidates
 
-    def _asked(self, verb: str) -> Iterator[WsgiExtender]:
-        return (extender for extender in self._extenders if verb in extender.verbs)
-
     def _try[T](self, extender: WsgiExtender, ask: Callable[[WsgiExtender], T]) -> T | None:
-        """Return the result of a call, or None if it fails and the extender is ignorable."""
+        """Return the result of a call, or None if it fails."""
         try:
             return ask(extender)
         except ExtenderError as problem:
             self.waited += problem.seconds
-            if extender.ignorable:
-                return None
-            raise
+            return None
 
     def _ask_filter(
         self, info: PodInfo, names: Sequence[str], extender: WsgiExtender
@@ -205,9 +190,6 @@ class ExtenderChain:
             DryRunCandidate(node, self._named(extender, node, victims), victims.get("NumPDBViolations") or 0)
             for node, victims in (reply.get("NodeNameToMetaVictims") or {}).items()
         ]
-        for candidate in left:
-            if not candidate.victims and not extender.ignorable:
-                raise ExtenderError(f'expected at least one victim pod on node "{candidate.node}"')
         return [candidate for candidate in left if candidate.victims]
 
     def _named(self, extender: WsgiExtender, node: str, victims: Raw) -> tuple[PodInfo, ...]:

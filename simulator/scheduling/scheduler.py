@@ -16,7 +16,7 @@ from simulator.kube.store import StoreChange, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
 from simulator.scheduling.cache import Cache, ClusterEventKind, Event, has_ended, read_bound
 from simulator.scheduling.devices import DeviceAllocator
-from simulator.scheduling.extenders import ExtenderChain, ExtenderError, WsgiExtender
+from simulator.scheduling.extenders import ExtenderChain, WsgiExtender
 from simulator.scheduling.filters import NO_NODES, Diagnosis, diagnose, fit_error, node_trial
 from simulator.scheduling.pods import Nominations, PodInfo, read_pod
 from simulator.scheduling.preemption import PREEMPTED, PostFilterResult, Preemption
@@ -180,11 +180,7 @@ class KubeScheduler:
         if not self._cache.standing.rows.nodes:
             self._fail(waiting, frozenset(), _UNSCHEDULABLE, PostFilterResult(NO_NODES, nominate=""))
             return False
-        try:
-            best, found = self._find(info)
-        except ExtenderError as problem:
-            self._fail(waiting, frozenset(), _ERROR, PostFilterResult(str(problem), nominate=""))
-            return False
+        best, found = self._find(info)
         if len(best):
             row = best[self._random.randrange(len(best))]
             return self._bind(waiting, self._cache.standing.rows.nodes[row].name)
@@ -277,10 +273,7 @@ class KubeScheduler:
             consult=self._extenders.preempt,
             random=self._random,
         )
-        try:
-            return preemption.evaluate(info, ~found.open, found.unresolvable)
-        except ExtenderError as problem:
-            return PostFilterResult(f"preemption: {problem}")
+        return preemption.evaluate(info, ~found.open, found.unresolvable)
 
     def _fail(self, waiting: QueuedPodInfo, refused_by: frozenset[str], reason: str, outcome: PostFilterResult) -> None:
         """Requeue a pod, record the reason in its status, and delete any victims (`handleSchedulingFailure`)."""

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from policies.values.workload_kinds import WATCHED
 from sources.input_files import InputError
-from sources.snapshots.printed import EXPECTED, Printed, separate
+from sources.snapshots.printed import EXPECTED, Printed
 
 type Raw = dict[str, Any]
 type ObjectsByKind = dict[str, list[Raw]]
@@ -76,17 +76,14 @@ def kind_by_path(path: PurePath) -> str:
     return next((_BY_PATH[name] for name in ordered if name in _BY_PATH), "")
 
 
-def parse_objects(content: bytes) -> ObjectsByKind:
+def objects_in(printed: Printed, *, default_kind: str = "") -> ObjectsByKind:
     """Return the objects in one file, which may hold several lists or documents.
+
+    Objects that do not name their kind are of `default_kind`.
 
     Raises:
         InputError: the file is neither JSON nor YAML, or holds something other than Kubernetes objects.
     """
-    return objects_in(separate(content))
-
-
-def objects_in(printed: Printed, *, default_kind: str = "") -> ObjectsByKind:
-    """Do what `parse_objects` does. Objects that do not name their kind are of `default_kind`."""
     found: ObjectsByKind = defaultdict(list)
     for document in printed.documents():
         if isinstance(document, list) and not any(field_at(element, "items") is not None for element in document):

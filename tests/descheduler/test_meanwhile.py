@@ -18,6 +18,7 @@ from tests.descheduler.stops import BUSY
 from tests.manifests import rights
 from tests.raw import raw_node, raw_pdb, raw_pod
 from tests.simulator.kube.faults import After, Before
+from tests.simulator.kube.watch_faults import freeze_watches
 from tests.sources.waiting import eventually
 
 MERGE: Final = "application/merge-patch+json"
@@ -251,9 +252,7 @@ def blind() -> Iterator[Callable[[Site], Process]]:
         begun.append((site, watch))
         watch.start(stop)
         # a kind counts as seen once it is listed: its watch, opened a moment later, must not escape the frost
-        eventually(
-            lambda: watch.synced and site.server.freeze_watches() == sum(not one.needs for one in settings.kinds)
-        )
+        eventually(lambda: watch.synced and freeze_watches(site.server) == sum(not one.needs for one in settings.kinds))
         return site.process("a", clusters=WatchedClusters(watch))
 
     yield start

@@ -11,9 +11,9 @@ from evaluation.experiments import ExperimentRun, ResultSet, RunResult
 from evaluation.intervals import paired_ratio
 from evaluation.recorded import convert, goals, services
 from evaluation.recorded.clusters import CORES, KINDS, ClusterKind, build_cluster
+from evaluation.recorded.judging import judge
 from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, RECOMMENDED, STOCK, STRATEGIES, arm_policy
 from evaluation.recorded.traces import MissingTraceError, load_trace, save_trace
-from simulator.estimate.outcome import estimate
 from tests.evaluation.recorded_load import hot_node, waves
 
 
@@ -35,7 +35,7 @@ def test_a_cluster_has_the_density_and_requests_of_its_kind(ordinary):
 
 @pytest.mark.parametrize("name", [name for name in STRATEGIES if name.startswith(("Low", "Koordinator"))])
 def test_other_deschedulers_relieve_a_hot_node_and_spare_protected_pods(name):
-    found = estimate(hot_node(6), STRATEGIES[name]())
+    found = judge(hot_node(6), STRATEGIES[name]())
 
     assert found.node_demand[-1].max() <= 0.9
     assert 9 not in {move.pod for move in found.moves}
@@ -46,7 +46,7 @@ def test_trimaran_keeps_new_pods_off_a_hot_node(name):
     history = hot_node(2)
     history.rollouts[3] = [0]
 
-    found = estimate(history, STRATEGIES[name]())
+    found = judge(history, STRATEGIES[name]())
 
     assert (found.hot_pod_time, found.moves) == (0, ())
 
@@ -55,7 +55,7 @@ def test_only_the_clairvoyant_rule_acts_before_a_node_is_hot():
     history = hot_node(100)
     history.demand[:10, 9] = 1
 
-    first = [estimate(history, STRATEGIES[name]()).moves[0].slot for name in (CLAIRVOYANT, RECOMMENDED)]
+    first = [judge(history, STRATEGIES[name]()).moves[0].slot for name in (CLAIRVOYANT, RECOMMENDED)]
 
     assert first == [3, 11]
 
@@ -66,7 +66,7 @@ def test_the_services_make_the_moves_of_the_model(name, moves):
     history.node[5] = 3  # the model does not rank an empty node behind the others
 
     played = services.play(history, None if name == STOCK else arm_policy(name), seed=0)
-    modelled = estimate(history, STRATEGIES[name]())
+    modelled = judge(history, STRATEGIES[name]())
 
     assert played["replacements"] == played["on_checked_node"] == len(modelled.moves) == moves
     assert (played["hot_pod_time"] < 40) == bool(moves)

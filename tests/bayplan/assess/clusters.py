@@ -10,7 +10,8 @@ from bayplan.gathering.inputs import AssessInputs
 from sources.prometheus.responses import QueryRefused, Series
 from sources.signals.past_use import PrometheusUse
 from sources.snapshots.from_objects import snapshot_from_objects
-from sources.snapshots.kubectl import parse_objects
+from sources.snapshots.kubectl import objects_in
+from sources.snapshots.printed import separate
 from tests.builders import HOUR, NOW
 from tests.raw import raw_dump, raw_node, raw_object, raw_server, raw_workload
 
@@ -82,7 +83,7 @@ class Recorded:
 
 
 def cluster_of(objects):
-    return replace(snapshot_from_objects(parse_objects(listed(objects).encode()), saved_at=NOW).cluster, now=NOW)
+    return replace(snapshot_from_objects(objects_in(separate(listed(objects).encode())), saved_at=NOW).cluster, now=NOW)
 
 
 def assessed(source, objects=HEALTHY):

@@ -10,7 +10,8 @@ from bayplan.gathering.inputs import AssessInputs, saved_metrics
 from policies.model.loading import load
 from simulator.kube.objects import merged
 from sources.signals.past_use import PresentUse
-from sources.snapshots.kubectl import parse_objects
+from sources.snapshots.kubectl import objects_in
+from sources.snapshots.printed import separate
 from tests.bayplan.assess.clusters import cluster_of, listed
 from tests.raw import raw_claim, raw_node, raw_object, raw_pdb, raw_service, raw_volume, raw_workload
 
@@ -142,7 +143,7 @@ def preset_of(seed):
 def assess(site, policy=None):
     objects = site.objects()
     cluster = cluster_of(objects)
-    use = saved_metrics(cluster, parse_objects(listed(objects).encode()))
+    use = saved_metrics(cluster, objects_in(separate(listed(objects).encode())))
     basis = "metrics-server" if use else "requests"
     inputs = AssessInputs(cluster=cluster, source=use or PresentUse.from_requests(cluster), basis=basis)
     chosen = replace(default_choice(), loaded=load(json.dumps(policy or preset_of(0)), file="policy"))

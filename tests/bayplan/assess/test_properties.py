@@ -14,7 +14,8 @@ from bayplan.cluster.policy_choice import default_choice
 from bayplan.gathering.inputs import AssessInputs, saved_metrics
 from policies.model.loading import load
 from sources.signals.past_use import PresentUse
-from sources.snapshots.kubectl import parse_objects
+from sources.snapshots.kubectl import objects_in
+from sources.snapshots.printed import separate
 from tests.bayplan.assess.clusters import cluster_of, listed
 from tests.bayplan.assess.drawn_clusters import draw_site
 
@@ -26,7 +27,7 @@ HOLDING = "{preset: recommended-v2, enforce: ['*']}"
 
 def assess(site, *, holding=False):
     cluster, chosen = cluster_of(objects := site.objects()), default_choice()
-    use = saved_metrics(cluster, parse_objects(listed(objects).encode()))
+    use = saved_metrics(cluster, objects_in(separate(listed(objects).encode())))
     basis = "metrics-server" if use else "requests"
     inputs = AssessInputs(cluster=cluster, source=use or PresentUse.from_requests(cluster), basis=basis)
     chosen = replace(chosen, loaded=load(HOLDING, file="policy")) if holding else chosen

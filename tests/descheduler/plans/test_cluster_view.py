@@ -20,6 +20,7 @@ from tests.descheduler.plans.site import Site, paper
 from tests.policies.plans.plan_builders import make_plan
 from tests.raw import raw_node, raw_pod
 from tests.simulator.kube.faults import Delayed
+from tests.simulator.kube.watch_faults import end_watches
 from tests.sources.waiting import eventually
 
 MERGE = "application/merge-patch+json"
@@ -51,9 +52,9 @@ class Scene:
     def end(self) -> None:
         """End the watch."""
         self.stop.set()
-        self.site.server.end_watches()
+        end_watches(self.site.server)
         while not self.watch.join(0.005):
-            self.site.server.end_watches()
+            end_watches(self.site.server)
 
     def patch(self, path: str, body: dict[str, Any]) -> None:
         """Change an object."""
@@ -176,7 +177,7 @@ def test_watch_that_cannot_be_trusted_is_told(scene: Scene) -> None:
     with scene.sight.following(scene.plan) as look:
         first = look()
         scene.site.server.faults.add(Fail(Failure(500, "InternalError", "no")), times=float("inf"))
-        scene.site.server.end_watches()
+        end_watches(scene.site.server)
 
         def is_distrusted() -> bool:
             scene.site.clock.advance(200)  # each time, as the watch's thread may notice its end only after a step

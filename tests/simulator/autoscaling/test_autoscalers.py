@@ -4,6 +4,7 @@ from functools import partial
 
 import pytest
 
+from evaluation.autoscaled.playing import count_bought_again
 from evaluation.replica_autoscaler import ReplicaAutoscaler
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import DELETION_CANDIDATE
@@ -114,7 +115,7 @@ def test_a_closed_node_takes_no_pod_and_outlives_a_scale_up_by_ten_minutes():
     run(cluster, 700)
 
     assert (log.ordered, log.deleted, places(cluster)) == ([310], [920], ["node-1", "node-3"])
-    assert log.count_bought_again(within=3600) == 0
+    assert count_bought_again(log, within=3600) == 0
 
 
 def test_a_drain_waits_for_the_disruption_budget():
@@ -142,7 +143,7 @@ def test_a_node_that_somebody_deletes_during_its_drain_is_forgotten():
 def test_each_order_makes_up_for_one_deletion():
     log = ScalingLog(ordered=[5, 100, 9000], deleted=[10, 20, 4000, 8000])
 
-    assert log.count_bought_again(within=3600) == 2
+    assert count_bought_again(log, within=3600) == 2
 
 
 def test_replicas_rise_at_once_and_fall_after_five_minutes():

@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 from evaluation.recorded.buoyancy_rule import BuoyancyStrategy
+from evaluation.recorded.judging import judge
 from policies.model.eviction import Limit
 from policies.model.loading import load, load_preset
 from simulator.estimate.cluster import Strategy
@@ -38,7 +39,7 @@ def routes(found):
 
 
 def test_stock_leaves_an_overloaded_node_as_it_is():
-    found = estimate(history([6, 4, 2], [0, 0, 1]), Strategy())
+    found = judge(history([6, 4, 2], [0, 0, 1]), Strategy())
 
     assert (found.hot_pod_time, found.excess) == pytest.approx((2 / 3, 1 / 12))
     assert (found.unavoidable_excess, found.moves, found.landed, found.in_vain) == (0, (), None, None)
@@ -46,7 +47,7 @@ def test_stock_leaves_an_overloaded_node_as_it_is():
 
 @RULES
 def test_one_move_relieves_an_overloaded_node(rule):
-    found = estimate(history([6, 4, 4], [0, 0, 1]), rule(RECOMMENDED))
+    found = judge(history([6, 4, 4], [0, 0, 1]), rule(RECOMMENDED))
 
     assert routes(found) == [(1, 0, 1)]
     assert (found.hot_pod_time, found.landed, found.in_vain) == (0, 1, 0)
@@ -58,12 +59,12 @@ def test_a_rule_acts_only_after_it_has_seen_the_load(rule):
     cluster = history([6, 4, 4], [0, 0, 1])
     cluster.demand[:5, 0] = 1
 
-    assert [move.slot for move in estimate(cluster, rule(RECOMMENDED)).moves] == [6]
+    assert [move.slot for move in judge(cluster, rule(RECOMMENDED)).moves] == [6]
 
 
 @RULES
 def test_use_counts_against_each_nodes_own_size(rule):
-    found = estimate(history([6, 4, 1, 14], [0, 0, 1, 2], cores=(10, 4, 40)), rule(RECOMMENDED))
+    found = judge(history([6, 4, 1, 14], [0, 0, 1, 2], cores=(10, 4, 40)), rule(RECOMMENDED))
 
     assert [move.destination for move in found.moves] == [2]
 
@@ -83,12 +84,12 @@ def test_nothing_moves_without_a_permitted_destination(rule, changes):
     cluster = replace(history([5, 5, 1.5], [0, 0, 1]), **changes)
     cluster.movable[2] = False
 
-    assert estimate(cluster, rule(RECOMMENDED)).moves == ()
+    assert judge(cluster, rule(RECOMMENDED)).moves == ()
 
 
 @RULES
 def test_a_pod_that_was_never_measured_uses_its_request_and_stays(rule):
-    found = estimate(history([np.nan, 9, 1], [0, 0, 1], movable=np.array([True, False, False])), rule(RECOMMENDED))
+    found = judge(history([np.nan, 9, 1], [0, 0, 1], movable=np.array([True, False, False])), rule(RECOMMENDED))
 
     assert (found.node_demand[0].tolist(), found.moves) == ([1.0, 0.1], ())
 
@@ -97,7 +98,7 @@ def test_a_pod_that_was_never_measured_uses_its_request_and_stays(rule):
 def test_single_replicas_move_only_with_surges(rule):
     policy = load("preset: recommended-v2\neviction: {surge: {enabled: false}}", file="policy").policy
 
-    assert estimate(history([6, 4, 4], [0, 0, 1]), rule(policy)).moves == ()
+    assert judge(history([6, 4, 4], [0, 0, 1]), rule(policy)).moves == ()
 
 
 @RULES
@@ -105,7 +106,7 @@ def test_the_policys_limits_space_out_the_moves(rule):
     eviction = RECOMMENDED.eviction.model_copy(update={"limits": (Limit(scope="cluster", max=1, window=900.0),)})
     cluster = history([5, 5, 5, 5], [0, 0, 1, 1], cores=(10, 10, 10, 10))
 
-    found = estimate(cluster, rule(RECOMMENDED.model_copy(update={"eviction": eviction})))
+    found = judge(cluster, rule(RECOMMENDED.model_copy(update={"eviction": eviction})))
 
     assert [move.slot for move in found.moves] == [1, 4]
 
@@ -114,7 +115,7 @@ def test_a_move_after_a_single_spike_is_in_vain():
     cluster = history([2, 4, 4], [0, 0, 1])
     cluster.demand[3, 0] = 6
 
-    assert estimate(cluster, BuoyancyStrategy(RECOMMENDED)).in_vain == 1
+    assert judge(cluster, BuoyancyStrategy(RECOMMENDED)).in_vain == 1
 
 
 def test_overload_of_the_whole_cluster_is_unavoidable():
@@ -126,7 +127,7 @@ def test_overload_of_the_whole_cluster_is_unavoidable():
 def test_a_rollout_spreads_the_new_pods():
     cluster = history([5, 5], [0, 0], workload=np.array([0, 0]), rollouts={7: [0]})
 
-    found = estimate(cluster, Strategy())
+    found = judge(cluster, Strategy())
 
     assert (found.hot_pod_time, found.moves) == (0.5, ())
 

@@ -5,6 +5,7 @@ import pytest
 from simulator.kube.server import ApiServer
 from sources.kube.api import Gone, StatusError
 from tests.raw import raw_object, raw_pod
+from tests.simulator.kube.watch_faults import compact
 
 PODS = "/api/v1/pods"
 
@@ -31,7 +32,7 @@ def test_continue_after_compaction_is_gone(api: ApiServer) -> None:
     api.put(raw_pod("web-0"), raw_pod("web-1"))
     token = api.request("GET", PODS, query={"limit": "1"}).body["metadata"]["continue"]
 
-    api.compact()
+    compact(api)
 
     with pytest.raises(Gone, match="continue parameter is too old"):
         api.request("GET", PODS, query={"continue": token})

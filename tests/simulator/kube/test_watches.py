@@ -12,6 +12,7 @@ from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from sources.kube.api import Interrupted, TimedOut, Unreachable
 from tests.raw import raw_node, raw_pod
+from tests.simulator.kube.watch_faults import break_watches, compact, end_watches, freeze_watches
 from tests.sources.waiting import eventually
 
 PODS = "/api/v1/pods"
@@ -66,7 +67,7 @@ def test_an_object_that_leaves_the_selector_is_deleted_for_the_watch(api: ApiSer
 
 def test_an_old_version_is_answered_by_an_error_event(api: ApiServer) -> None:
     api.put(raw_pod("a"))
-    api.compact()
+    compact(api)
 
     (event,) = watch(api, resourceVersion="1")
 
@@ -79,7 +80,7 @@ def test_a_watch_that_is_up_to_date_survives_compaction(api: ApiServer) -> None:
     stream = watch(api, resourceVersion=version)
     assert told(stream, 1) == [("ADDED", "a")]
 
-    api.compact()
+    compact(api)
     api.put(raw_pod("b"))
 
     assert told(stream, 1) == [("ADDED", "b")]
@@ -116,7 +117,7 @@ def test_silence_beyond_the_clients_patience_is_a_timeout(api: ApiServer, clock:
 
 def test_a_frozen_watch_is_silent(api: ApiServer, clock: ManualClock) -> None:
     stream = watch(api, timeout=10)
-    assert api.freeze_watches() == 1
+    assert freeze_watches(api) == 1
     api.put(raw_pod("a"))
     pass_once_it_waits(api, clock, 10)
 
@@ -128,11 +129,11 @@ def test_watches_end_and_break_by_path(api: ApiServer) -> None:
     pods = watch(api)
     nodes = api.stream("/api/v1/nodes", query={}, timeout=30)
 
-    assert (api.end_watches("*/pods"), api.break_watches("*/nodes")) == (1, 1)
+    assert (end_watches(api, "*/pods"), break_watches(api, "*/nodes")) == (1, 1)
     assert list(pods) == []
     with pytest.raises(Interrupted, match="watch of /api/v1/nodes: connection reset"):
         next(nodes)
-    assert api.end_watches() == 0
+    assert end_watches(api) == 0
 
 
 def test_a_server_that_is_gone_breaks_watches_and_refuses_connections(api: ApiServer) -> None:
@@ -173,11 +174,11 @@ def test_an_idle_watch_has_told_everything(api: ApiServer) -> None:
     eventually(lambda: api.watches.idle() == 1)
     api.put(raw_pod("a"))
     eventually(lambda: api.watches.idle() == 1)
-    api.freeze_watches()
+    freeze_watches(api)
     api.put(raw_pod("b"))
     eventually(lambda: api.watches.idle() == 1)
 
-    api.break_watches()
+    break_watches(api)
 
     assert api.watches.idle() == 0
     follower.join(20)

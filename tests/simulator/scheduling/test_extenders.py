@@ -7,6 +7,8 @@ import pytest
 from extender.handler import ExtenderHandler
 from extender.http.app import create_app
 from extender.metrics import RequestMetrics
+from simulator.kube.objects import too_many_requests
+from simulator.kube.writes import Writer
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
 from tests.extender.fakes import make_state
@@ -65,25 +67,25 @@ def test_its_reasons_are_told_and_anything_wakes_whom_it_refused(api):
 
 
 @pytest.mark.parametrize("trouble", [{"latency": 6.0}, {}])
-def test_one_that_fails_is_passed_over_or_stops_the_pod(api, trouble):
+def test_one_that_fails_is_passed_over(api, trouble):
     api.put(raw_node("n1"), raw_node("n2"), pending("p"))
     assert KubeScheduler(api, extenders=[WsgiExtender(app=Application(), **trouble)]).step() == 1
-    api.put(pending("q"))
-    scheduler = KubeScheduler(api, extenders=[WsgiExtender(app=Application(), ignorable=False, **trouble)])
-    assert scheduler.step() == 0
-    assert condition(api, "q")["reason"] == "SchedulerError"
 
 
-def test_after_errors_a_pod_backs_off_for_longer_and_longer(api, clock):
-    app = Application()
-    scheduler = KubeScheduler(api, extenders=[WsgiExtender(app=app, ignorable=False)])
-    api.put(raw_node("n1"), pending("p"))
+def test_after_errors_a_pod_backs_off_for_longer_and_longer(api, clock, monkeypatch):
     tried = []
+
+    def refuse(*_):
+        tried.append(clock.monotonic())
+        raise too_many_requests()
+
+    monkeypatch.setattr(Writer, "bind", refuse)
+    scheduler = KubeScheduler(api)
+    api.put(raw_node("n1"), pending("p"))
     while clock.monotonic() < 45:
-        before = len(app.asked)
         scheduler.step()
-        tried += [clock.monotonic()] * (len(app.asked) - before)
         clock.advance(0.5)
+    assert condition(api, "p")["reason"] == "SchedulerError"
     assert tried == [0, 2, 5, 10, 19, 30, 41]  # 1, 2, 4, 8, 10, 10 s, each up to the end of its second
 
 
@@ -97,7 +99,7 @@ def test_the_shipped_one_keeps_pods_off_an_overloaded_node(api):
 
 def test_a_slow_one_holds_everybody_up(api, clock):
     app = Application(filter=keep("n1"))
-    scheduler = KubeScheduler(api, extenders=[WsgiExtender(app=app, latency=2.0, verbs=frozenset({"filter"}))])
+    scheduler = KubeScheduler(api, extenders=[WsgiExtender(app=app, latency=2.0)])
     api.put(raw_node("n1"), *(pending(f"p{at}") for at in range(3)))
     run(scheduler, clock, 3)
     assert list(placed(api).values()) == ["n1", "n1", None]

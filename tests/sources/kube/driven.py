@@ -14,6 +14,7 @@ from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.listing import NODES, PDBS, PODS, DecodedList, WatchedKind, list_kind
+from tests.simulator.kube.watch_faults import end_watches
 from tests.sources.waiting import eventually
 
 WATCHED: Final[tuple[WatchedKind[Any], ...]] = tuple(replace(kind, page=2) for kind in (NODES, PDBS, PODS))
@@ -91,7 +92,7 @@ class Driven:
         finally:
             self.stop.set()
             while not self.watch.join(0.01):
-                self.server.end_watches()
+                end_watches(self.server)
 
     def truth(self) -> dict[str, DecodedList[Any]]:
         """Return what a fresh read of the same server gives."""

@@ -16,6 +16,7 @@ from sources.kube.listing import list_cluster
 from tests.depth import depth
 from tests.raw import raw_node, raw_pdb, raw_pod
 from tests.simulator.kube.faults import After, Before, LostAnswer, LostRequest
+from tests.simulator.kube.watch_faults import break_watches, compact, end_watches, freeze_watches
 from tests.sources.kube.driven import WATCHED, Driven
 
 # The silence after which a watch is broken off, the longest pause before the next try, and what its pages may take.
@@ -103,18 +104,18 @@ def _in_trouble(fault: Any, method: str, plural: str, times: float) -> Step:
     return lambda driven: driven.server.faults.add(fault, method=method, path=f"*/{plural}", user="watch", times=times)
 
 
-def _to_watches(plural: str, what: str) -> Step:
-    return lambda driven: getattr(driven.server, what)(f"*/{plural}")
+def _to_watches(plural: str, fault: Callable[..., int]) -> Step:
+    return lambda driven: fault(driven.server, f"*/{plural}")
 
 
 def _missed(change: Step) -> Step:
     """Return a step that happens while nobody hears it, and whose history is forgotten."""
 
     def step(driven: Driven) -> None:
-        driven.server.freeze_watches()
+        freeze_watches(driven.server)
         driven.change(lambda: change(driven))
-        driven.server.compact()
-        driven.server.break_watches()
+        compact(driven.server)
+        break_watches(driven.server)
 
     return step
 
@@ -125,11 +126,11 @@ STEPS = st.one_of(
     CHANGES.map(_changed),
     CHANGES.map(_changed),
     CHANGES.map(_missed),
-    st.builds(_to_watches, PLURAL, st.sampled_from(("break_watches", "freeze_watches", "end_watches"))),
+    st.builds(_to_watches, PLURAL, st.sampled_from((break_watches, freeze_watches, end_watches))),
     st.builds(_meanwhile, st.sampled_from((Before, After)), METHOD, PLURAL, CHANGES),
     st.builds(_in_trouble, st.sampled_from(TROUBLES), METHOD, PLURAL, st.integers(1, 3)),
     st.builds(_in_trouble, st.just(REFUSED), METHOD, PLURAL, st.just(float("inf"))),
-    st.just(lambda driven: driven.server.compact()),
+    st.just(lambda driven: compact(driven.server)),
     st.just(lambda driven: driven.server.faults.clear()),
     st.sampled_from((1.0, 10.0, 31.0, 61.0, 91.0, 200.0, 400.0)).map(lambda s: lambda driven: driven.pass_time(s)),
 )

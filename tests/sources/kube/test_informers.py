@@ -19,6 +19,7 @@ from sources.kube.listing import DESCHEDULER_KINDS, LEADER, extender_kinds
 from sources.runtime import Health, TaskState
 from tests.builders import NOW
 from tests.raw import raw_lease
+from tests.simulator.kube.watch_faults import break_watches, end_watches
 from tests.sources.kube.raw import raw_node, raw_owned, raw_pod
 from tests.sources.waiting import eventually
 
@@ -55,7 +56,7 @@ def watching(api: ApiServer) -> Iterator[Watching]:
     yield start
     stop.set()
     while not all(watch.join(0.05) for watch in begun):
-        api.end_watches()
+        end_watches(api)
 
 
 def test_snapshot_is_the_cluster(api: ApiServer, watching: Watching) -> None:
@@ -137,7 +138,7 @@ def test_silence_with_a_cause_names_it(api: ApiServer, watching: Watching) -> No
     eventually(lambda: not watch.troubles())
     eventually(lambda: api.watches.idle() == len(ALWAYS_WATCHED))
     api.faults.add(Fail(Failure(503, "ServiceUnavailable", "down")), method="WATCH", times=float("inf"))
-    api.break_watches()
+    break_watches(api)
     eventually(lambda: watch._reflectors[cluster.PODS].problem.startswith("503"))
 
     api.clock.advance(31)

@@ -18,6 +18,7 @@ from sources.kube import listing
 from sources.kube.api import Gone, ServerError, Undecodable
 from sources.kube.reflector import Reflector
 from tests.simulator.kube.faults import After
+from tests.simulator.kube.watch_faults import break_watches, compact, end_watches, freeze_watches
 from tests.sources.kube.api_fake import ScriptedApi
 from tests.sources.kube.raw import raw_node
 from tests.sources.waiting import eventually
@@ -64,7 +65,7 @@ def running(api: ApiServer, reflector: Reflector[Any]) -> Iterator[None]:
 
 def ended(api: ApiServer, thread: threading.Thread) -> bool:
     """End the watches, as one may just have begun, and tell whether the thread has ended."""
-    api.end_watches()
+    end_watches(api)
     thread.join(0.01)
     return not thread.is_alive()
 
@@ -97,13 +98,13 @@ def test_watch_asks_for_bookmarks_from_the_version_of_the_list(api: ApiServer, n
     assert 240 <= int(call.query["timeoutSeconds"]) <= 360
 
 
-@pytest.mark.parametrize("trouble", ["end_watches", "break_watches"])
-def test_broken_watch_goes_on_without_a_list(api: ApiServer, nodes: Reflector[Node], seen: Seen, trouble: str) -> None:
+@pytest.mark.parametrize("trouble", [end_watches, break_watches])
+def test_broken_watch_goes_on_without_a_list(api: ApiServer, nodes: Reflector[Node], seen: Seen, trouble) -> None:
     with running(api, nodes):
         eventually(lambda: watches(api) == 1)
         lists = len(api.calls.of("list", "nodes"))
         api.put(node("n5"))
-        getattr(api, trouble)()
+        trouble(api)
         api.put(node("n6"))
         eventually(lambda: nodes.get("n6"))
 
@@ -119,11 +120,11 @@ def test_forgotten_version_lists_again_and_reports_only_what_changed(
         seen.clear()
         api.faults.add(Fail(Failure(503, "ServiceUnavailable", "restarting")), method="WATCH", times=1)
         api.faults.add(After(api.compact), method="WATCH", times=1)
-        api.break_watches()
+        break_watches(api)
         eventually(lambda: nodes.problem)
         api.remove("nodes", "n1")
         api.put(node("n2", spec__unschedulable=True), node("n7"))
-        api.compact()
+        compact(api)
         eventually(lambda: nodes.get("n7"))
         eventually(lambda: nodes.get("n1") is None)
 
@@ -144,7 +145,7 @@ def test_refused_list_says_why_and_recovers(
     eventually(lambda: nodes.synced)
     assert nodes.problem == ""
     stop.set()
-    api.end_watches()
+    end_watches(api)
     thread.join(20)
     assert caplog.text.count("403 Forbidden: may not list") == 1
 
@@ -183,7 +184,7 @@ def test_silence_is_measured_and_a_bookmark_ends_it(api: ApiServer, nodes: Refle
 def test_watch_that_falls_silent_is_opened_anew(api: ApiServer, nodes: Reflector[Node]) -> None:
     with running(api, nodes):
         eventually(lambda: api.watches.idle() == 1)
-        api.freeze_watches()
+        freeze_watches(api)
         api.put(node("n8"))
         api.clock.advance(100)
         eventually(lambda: nodes.get("n8"))
@@ -197,7 +198,7 @@ def test_a_quiet_kind_is_listed_again_to_prove_that_it_is_only_quiet(
     with running(api, quiet):
         for _ in range(3):
             eventually(lambda: api.watches.idle() == 1)  # opened after the list: it must not escape the frost
-            api.freeze_watches()
+            freeze_watches(api)
             api.clock.advance(91)
             eventually(lambda: quiet.stale_for() == 0)
 
@@ -260,10 +261,10 @@ def test_a_malformed_object_that_went_unheard_is_not_told_for_ever(api: ApiServe
         eventually(lambda: api.watches.idle() == 1)
         assert set(nodes.skipped) == {"odd"}
 
-        api.freeze_watches()
+        freeze_watches(api)
         api.remove("nodes", "odd")
-        api.compact()
-        api.break_watches()
+        compact(api)
+        break_watches(api)
 
         eventually(lambda: nodes.skipped == {})
 

@@ -11,7 +11,8 @@ import yaml
 
 from sources.kube.decode.fields import rfc3339
 from sources.snapshots.from_objects import snapshot_from_objects
-from sources.snapshots.kubectl import parse_objects
+from sources.snapshots.kubectl import objects_in
+from sources.snapshots.printed import separate
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
 from tests.builders import NOW
 from tests.raw import raw_claim, raw_node, raw_pod, raw_volume, raw_workload
@@ -111,7 +112,7 @@ def test_yaml_takes_a_small_multiple_of_its_size():
     content = f"apiVersion: v1\nitems:\n{yaml.safe_dump(PODS[:1]) * 100}kind: List\n".encode()
     tracemalloc.start()
     try:
-        assert len(parse_objects(content)["Pod"]) == 100
+        assert len(objects_in(separate(content))["Pod"]) == 100
         assert tracemalloc.get_traced_memory()[1] < 8 * len(content)
     finally:
         tracemalloc.stop()

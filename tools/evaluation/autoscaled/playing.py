@@ -159,7 +159,7 @@ def play(  # noqa: PLR0913  # the settings of a run
         "node_hours": totals.pop("node_seconds") / _HOUR,
         "fewest_node_hours": played.samples["fewest_nodes"] * _SAMPLE_EVERY / _HOUR,
         "nodes_removed": len(since.deleted),
-        "bought_again": since.count_bought_again(within=_HOUR),
+        "bought_again": count_bought_again(since, within=_HOUR),
         "hot_pod_time": 100 * played.samples["hot_pods"] / played.samples["pods"],
         **totals,
     }
@@ -177,3 +177,17 @@ def _manifests(workload: RecordedWorkload, namespace: str) -> list[Raw]:
     raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
     objects = [service(workload.name, namespace=namespace), raw]
     return [*objects, budget(workload.name, namespace=namespace)] if workload.has_budget else objects
+
+
+def count_bought_again(log: ScalingLog, *, within: float) -> int:
+    """Count the deletions that were followed by an order within so many seconds. Each order counts once."""
+    orders = iter(log.ordered)
+    count = 0
+    order = next(orders, math.inf)
+    for deleted in log.deleted:
+        while order < deleted:
+            order = next(orders, math.inf)
+        if order <= deleted + within:
+            count += 1
+            order = next(orders, math.inf)
+    return count

@@ -11,12 +11,12 @@ import numpy as np
 
 from evaluation import pages
 from evaluation.recorded.clusters import KINDS, build_cluster
+from evaluation.recorded.judging import judge
 from evaluation.recorded.strategies import BASELINE, RECOMMENDED, STRATEGIES, arm_policy
 from evaluation.recorded.traces import TRACES, MissingTraceError, load_trace
 from policies.buoyancy.expected_overload import RiskModel
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.history import ClusterHistory
-from simulator.estimate.outcome import estimate
 from simulator.estimate.overload import OverloadStrategy
 
 _JUDGED: Final = ("50 nodes", "20 nodes", "peak 88%", "mean 70%")
@@ -82,7 +82,7 @@ def _parse_model(text: str) -> RiskModel:
 
 
 def _figures(history: ClusterHistory, strategy: Strategy, *, seed: int) -> list[float]:
-    found = estimate(history, strategy, seed=seed)
+    found = judge(history, strategy, seed=seed)
     return [100 * found.hot_pod_time, 100 * found.excess, 100 * found.moves_per_pod_day]
 
 

@@ -10,6 +10,7 @@ from typing import Final
 from evaluation.experiments import Experiment, ExperimentRun, Figures
 from evaluation.recorded import services
 from evaluation.recorded.clusters import KINDS, build_cluster
+from evaluation.recorded.judging import judge
 from evaluation.recorded.strategies import (
     BASELINE,
     CLAIRVOYANT,
@@ -24,7 +25,6 @@ from evaluation.recorded.strategies import (
 from evaluation.recorded.traces import SLOTS_PER_DAY, TRACES, load_trace
 from policies.model.policy import Policy
 from simulator.estimate.history import ClusterHistory
-from simulator.estimate.outcome import estimate
 
 MAIN: Final = "50 nodes"
 # Other kinds of cluster, and what that rule is compared with there.
@@ -50,7 +50,7 @@ def _history(run: ExperimentRun) -> ClusterHistory:
 
 
 def _measure_model(run: ExperimentRun) -> Figures:
-    found = estimate(_history(run), STRATEGIES[str(run.settings["strategy"])](), seed=run.seed)
+    found = judge(_history(run), STRATEGIES[str(run.settings["strategy"])](), seed=run.seed)
     shares = {
         "hot_pod_time": found.hot_pod_time,
         "excess": found.excess,

@@ -13,6 +13,7 @@ from typing import Final
 import numpy as np
 
 from evaluation.recorded.clusters import CORES
+from evaluation.recorded.judging import DAY
 from evaluation.recorded.traces import SLOTS_PER_DAY
 from policies.model.loading import dump
 from policies.model.policy import Policy
@@ -21,7 +22,6 @@ from policies.values.signals import Floats
 from simulator.cluster import SimulatedCluster, deployment, node, service
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.estimate.history import ClusterHistory
-from simulator.estimate.outcome import DAY
 from simulator.kube.objects import Raw, merged
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import Writer
