@@ -59,7 +59,7 @@ class MoveChooser:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
         with self._timed("decide"):
             context = state.context(own_namespace=self._deps.own_namespace)
-            rules = rules_for(state.policy, self._deps.rules)
+            rules = rules_for(state.policy)
             proposals = propose(state, rules, context=context)
             for_unlisted = propose_for_unlisted(state, rules, context=context)
 

@@ -124,7 +124,6 @@ class Cycle:
         self._totals = TotalsCounter(deps, self._expiry)
         self._signals = CycleSignals(
             deps.signals,
-            rules=deps.rules,
             timed=self._timed,
             pause=deps.pause,
             learn=self._tolerances.add_to,

@@ -14,7 +14,6 @@ from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
 from policies.consolidation.objective_misses import Miss
 from policies.model.loading import LoadedPolicy
-from policies.rules.registry import RULES, Rule
 from policies.values.cluster import Cluster
 from policies.values.drains import EvictionHold
 from policies.values.plans import Plan
@@ -42,8 +41,8 @@ class CycleDependencies:
 
     `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
     planner. `tell_node_closer` passes on the snapshot, and the pods that a closed node might relieve. `rejection`
-    returns why the newest policy was rejected, if it was. `rules` run besides those that the policy lists. For the
-    first `warm_up` seconds, a lack of samples or of an extender is no cause for a warning.
+    returns why the newest policy was rejected, if it was. For the first `warm_up` seconds, a lack of samples or of an
+    extender is no cause for a warning.
     """
 
     api: KubeApi
@@ -60,7 +59,6 @@ class CycleDependencies:
     pause: Callable[[float], bool]
     own_namespace: str
     seed: int = 0
-    rules: tuple[Rule, ...] = RULES
     gate: EvictionGate = field(default_factory=EvictionGate)
     ask: Callable[[PlanRequest], None] = lambda _: None
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature

@@ -107,7 +107,7 @@ class Recheck:
             return context
         # Take the larger age: the server's clock may have been set back.
         age = max(context.now - decided.cluster.now, self._seconds_since(self.at))
-        rules = [rule for rule in rules_for(decided.policy, deps.rules) if rule.name == victim.candidate.rule]
+        rules = [rule for rule in rules_for(decided.policy) if rule.name == victim.candidate.rule]
         signals: CycleState | Refusal = decided
         if age > decided.policy.signals.stale_after:
             signals = self._recent_signals(victim, rules, context, record_list=record_list, age=age)
@@ -118,7 +118,7 @@ class Recheck:
         if is_renewed:
             state = replace(state, controls=context.controls, for_unlisted=decided.for_unlisted)
             context = state.context(own_namespace=deps.own_namespace)
-            rules = [rule for rule in rules_for(state.policy, deps.rules) if rule.name == victim.candidate.rule]
+            rules = [rule for rule in rules_for(state.policy) if rule.name == victim.candidate.rule]
         needs_signals = all(rule.needs_signals for rule in rules)
         if is_renewed or not needs_signals:
             proposals = propose(state.only_for(victim.candidate.node), rules, context=context)

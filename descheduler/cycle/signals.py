@@ -55,7 +55,6 @@ from policies.rules.analysis import (
 from policies.rules.load.arriving_load import find_arrivals, overloading_surges
 from policies.rules.load.throttling import pods_to_check_for_pressure
 from policies.rules.objectives.cpu_wait import limited_misses
-from policies.rules.registry import RULES, Rule
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import Action, Candidate, Proposal, Victim
 from policies.values.formatting import format_duration
@@ -114,11 +113,10 @@ class CycleSignals:
     `server_time` asks the API server for its time.
     """
 
-    def __init__(  # noqa: PLR0913  # most are optional
+    def __init__(
         self,
         open_reader: Callable[[LoadedPolicy, Inventory], SignalReader],
         *,
-        rules: Iterable[Rule],
         timed: Callable[[str], AbstractContextManager[None]],
         pause: Callable[[float], object] = lambda _: None,
         learn: Callable[[CycleState], CycleState] = lambda state: state,
@@ -135,7 +133,6 @@ class CycleSignals:
         self._lock = threading.RLock()
         self._work_meter = WorkMeter(open_reader)
         self._all_nodes: Mapping[str, Node] = {}
-        self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
         self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Container[str] | None] | None = None
 
     @contextmanager
@@ -169,7 +166,7 @@ class CycleSignals:
             return without_signals(cluster, record_list, policy)
 
         # First read the load of the nodes, and find those that are overloaded.
-        scope = history_scope(cluster, record_list, policy) if self._scoped else None
+        scope = history_scope(cluster, record_list, policy)
         workload_objectives = find_objectives(cluster, policy) if policy.has_one_line_objectives else None
         reader = self._reader(cluster, loaded, scope=scope, age=age, workload_objectives=workload_objectives)
         with self._timed("signals"):
@@ -180,7 +177,7 @@ class CycleSignals:
         # Querying pods is expensive, so leave out those that cannot move in this cycle.
         if pace is not None and state.analysis is not None:
             state = replace(state, analysis=pace(state.analysis))
-        if pass_over is not None and self._scoped:
+        if pass_over is not None:
             with self._timed("decide"):
                 state = pass_over(state)
 
@@ -383,7 +380,7 @@ class CycleSignals:
         traces = dict[str, Traces | None]()
         while missing := [name for name in judged.wanted if name not in traces]:
             with self._timed("signals"):
-                scope = state.trace_scope(seen) if self._scoped else None
+                scope = state.trace_scope(seen)
                 reader = self._open_reader(loaded, replace(state.leavers(seen), traces=scope))
                 for name in missing:  # a pod that left before the debounce began is in the rates for another window
                     span = state.policy.debounce + state.policy.signals.resources[name].rate_window

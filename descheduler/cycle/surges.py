@@ -216,7 +216,7 @@ class CycleSurges:
         if plan:
             return self._note(self.surge_runner.give_back(record, Cause.PLAN_ENDED, f"the plan {plan} has ended"))
         # It needs no lock: its record has claimed the workload and a place in the limits since it began.
-        rules = {rule.name for rule in rules_for(self._deps.policy().policy, self._deps.rules)}
+        rules = {rule.name for rule in rules_for(self._deps.policy().policy)}
         check = recheck or self._recheck
         others = tuple(self._open.values())
         return self._note(

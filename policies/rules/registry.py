@@ -1,6 +1,6 @@
 """Lists the types of rule in the order in which their proposals are checked, and builds a policy's rules."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any, Final
 
@@ -55,10 +55,10 @@ BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
 }
 
 
-def rules_for(policy: Policy, built_in: Iterable[Rule] = RULES) -> tuple[Rule, ...]:
+def rules_for(policy: Policy) -> tuple[Rule, ...]:
     """Return the rules that a policy enables, in the order in which their proposals are checked."""
     listed = policy.rules
-    rules = [replace(rule, settings=listed[rule.name]) if rule.name in listed else rule for rule in built_in]
+    rules = [replace(rule, settings=listed[rule.name]) if rule.name in listed else rule for rule in RULES]
     for kind, build in BUILDERS.items():
         # By name, because the order of keys is not part of the policy's hash.
         names = sorted(name for name, settings in listed.items() if type(settings) is kind)

@@ -370,7 +370,6 @@ def decisions(snapshot, seed, *, rename=str, loaded=RECOMMENDED):
     scraper = Scraper(server=ApiServer(), loads=DemandModel(), replayed=Load(original, seed, rename))
     signals = CycleSignals(
         lambda _, inventory: simulated_reader(loaded.policy, scraper, lambda: inventory, scraper.server.clock),
-        rules=(),
         timed=lambda _: nullcontext(),
     )
     state = signals.score_destinations(

@@ -19,7 +19,6 @@ from descheduler.reporting.reporter import Reporter
 from evaluation.rbac import Rights
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.rules.registry import RULES, Rule
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets
 from simulator.kube.objects import Raw, merged, timestamp
@@ -166,7 +165,6 @@ class Process:
     name: str
     stopped: bool = False
     clusters: ClusterSource | None = None
-    rules: tuple[Rule, ...] = RULES
 
     def __post_init__(self) -> None:
         site = self.site
@@ -191,7 +189,6 @@ class Process:
                 pause=self.pause,
                 own_namespace=OWN,
                 gate=self.gate,
-                rules=self.rules,
                 ask=self.queue.ask,
                 tell_plans=self.queue.tell,
                 rejection=lambda: site.rejection,

@@ -28,7 +28,7 @@ def last_run(**nodes):
     cluster = make_cluster(map(make_node, nodes), [make_pod(name, node=node) for node in pods for name in pods[node]])
     asked = []
     with closing(kubelets.reader(lambda: asked[-1])) as reader:
-        signals = CycleSignals(lambda _, some: asked.append(some) or reader, rules=(), timed=lambda _: nullcontext())
+        signals = CycleSignals(lambda _, some: asked.append(some) or reader, timed=lambda _: nullcontext())
         state = signals.evaluate(cluster, RecordList(records=(), now=NOW), load(SHORT_POLICY, file="policy.yaml"))
     assert kubelets.asked == dict.fromkeys(nodes, 1)
     return reporter.last_run(result(top_users=state.top_users))

@@ -16,7 +16,6 @@ from hypothesis import strategies as st
 
 from descheduler.cycle.cycle import Cycle
 from policies.eviction import choosing
-from policies.rules.registry import RULES, Rule
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
 from sources.signals.prometheus import narrowing
@@ -289,11 +288,3 @@ def test_many_undecided_nodes_are_read_in_batches_or_with_all_others(count, seri
     loop.run()
 
     assert [found for metric, found, columns in store.asked if (metric, columns) == ("node_cpu", 61)] == series
-
-
-def test_a_rule_that_is_not_shipped_gets_the_whole_history():
-    store, loop = saturated_site(rules=(*RULES, Rule(name="own", propose=lambda _: ())))
-
-    loop.run()
-
-    assert store.asked[0] == ("node_cpu", 4, 61)

@@ -105,7 +105,7 @@ def test_the_pods_are_looked_at_as_soon_as_the_limit_is_free():
 
 
 @pytest.mark.slow
-def test_a_late_check_works_through_no_node_but_that_of_its_pod():
+def test_a_late_check_works_through_no_node_but_that_of_its_pod(monkeypatch):
     others = {"n1": 3.1, "n2": 3.1, "rest": -5.0}
     site, proposed = Site(policy=policy(), demands={"web": 1.5, "api": 1.5}, others=others), []
     site.add("web", "n1", "rest", "rest")
@@ -122,10 +122,12 @@ def test_a_late_check_works_through_no_node_but_that_of_its_pod():
             process.pause(site.policy.signals.stale_after + 1)
             return self.snapshot()
 
-    process = site.process(rules=(replace(rule, propose=propose),), clusters=Slow(site.server, site.clock))
+    monkeypatch.setattr("policies.rules.registry.RULES", (replace(rule, propose=propose),))
+    process = site.process(clusters=Slow(site.server, site.clock))
     process.run()
 
-    assert (proposed, site.evictions()) == ([["n1", "n2"], ["n1"]], ["web-0"])
+    # The cycle asks twice: to find the pods that it can pass over, and to choose.
+    assert (proposed, site.evictions()) == ([["n1", "n2"], ["n1", "n2"], ["n1"]], ["web-0"])
 
 
 def test_a_node_that_is_drained_is_refused_once():

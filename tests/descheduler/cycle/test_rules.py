@@ -30,7 +30,14 @@ def label(site, **pools):
 
 
 @pytest.fixture
-def site():
+def ship(monkeypatch):
+    """Return a function that makes a rule the only built-in one."""
+    return lambda rule: monkeypatch.setattr("policies.rules.registry.RULES", (rule,))
+
+
+@pytest.fixture
+def site(ship):
+    ship(RULE)
     site = Site()
     site.add("web", "n1", "rest", "rest")
     label(site, n1="old", n3="new")
@@ -39,7 +46,7 @@ def site():
 
 @pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_a_pod_moves_to_where_its_rule_gains_although_nothing_is_measured(site):
-    (line,) = site.process(rules=(RULE,)).run().decisions
+    (line,) = site.process().run().decisions
 
     assert (site.evictions(), line.rule, line.destination) == (["web-0"], "pool", "n3")
     assert "headroom" not in str(site.server.all("evictionrecords")).lower()
@@ -47,34 +54,38 @@ def test_a_pod_moves_to_where_its_rule_gains_although_nothing_is_measured(site):
 
 @pytest.mark.parametrize(("needs_signals", "evicted"), [(True, []), (False, ["web-0"])])
 @pytest.mark.expects_blind("returned no data")
-def test_only_a_rule_that_needs_no_signals_acts_without_any_history(site, needs_signals, evicted):
+def test_only_a_rule_that_needs_no_signals_acts_without_any_history(site, ship, needs_signals, evicted):
     site.signals.history = lambda *_, **__: SignalHistory(times=np.empty(0), step=15.0)
+    ship(replace(RULE, needs_signals=needs_signals))
 
-    site.process(rules=(replace(RULE, needs_signals=needs_signals),)).run()
+    site.process().run()
 
     assert site.evictions() == evicted
 
 
 @pytest.mark.parametrize(("needs_signals", "evicted"), [(True, []), (False, ["web-0"])])
-def test_only_a_rule_that_needs_no_signals_acts_without_an_extender(site, needs_signals, evicted):
+def test_only_a_rule_that_needs_no_signals_acts_without_an_extender(site, ship, needs_signals, evicted):
     site.demands = {"web": 0.1}
     site.server.remove("leases", EXTENDER, OWN)
+    ship(replace(RULE, needs_signals=needs_signals))
 
-    site.process(rules=(replace(RULE, needs_signals=needs_signals),)).run()
+    site.process().run()
 
     assert site.evictions() == evicted
 
 
 @pytest.mark.expects_blind("Ready nodes have fresh signals")
-def test_a_gain_in_headroom_needs_measured_nodes(site):
-    assert refusals(site.process(rules=(replace(RULE, gain=None),))) == {"web-0": "no-useful-move"}
+def test_a_gain_in_headroom_needs_measured_nodes(site, ship):
+    ship(replace(RULE, gain=None))
+
+    assert refusals(site.process()) == {"web-0": "no-useful-move"}
 
 
 @pytest.mark.parametrize(("cores", "evicted"), [(0.5, ["web-0"]), (3.9, [])])
 def test_a_node_that_is_measured_as_overloaded_is_no_destination(site, cores, evicted):
     site.demands, site.others = {"web": 0.1}, {"n3": cores}
 
-    site.process(rules=(RULE,)).run()
+    site.process().run()
 
     assert site.evictions() == evicted
 
@@ -83,7 +94,7 @@ def test_checks_hold_for_every_rule(site):
     site.demands = {"web": 0.1}
     site.edit("pods", "web-0", {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}})
 
-    assert refusals(site.process(rules=(RULE,))) == {"web-0": "veto"}
+    assert refusals(site.process()) == {"web-0": "veto"}
 
 
 @pytest.mark.parametrize(("node", "check"), [("n1", "no-longer-proposed"), ("n3", "no-useful-move")])
@@ -95,6 +106,6 @@ def test_reason_and_gain_are_checked_again_before_the_eviction(site, node, check
             label(site, **{node: "other"})
             return self.snapshot()
 
-    process = site.process(rules=(RULE,), clusters=Relabelled(site.server, site.clock))
+    process = site.process(clusters=Relabelled(site.server, site.clock))
 
     assert (refusals(process), site.evictions()) == ({"web-0": check}, [])
