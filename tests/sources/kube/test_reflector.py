@@ -119,7 +119,7 @@ def test_forgotten_version_lists_again_and_reports_only_what_changed(
         eventually(lambda: watches(api) == 1)
         seen.clear()
         api.faults.add(Fail(Failure(503, "ServiceUnavailable", "restarting")), method="WATCH", times=1)
-        api.faults.add(After(api.compact), method="WATCH", times=1)
+        api.faults.add(After(lambda: compact(api)), method="WATCH", times=1)
         break_watches(api)
         eventually(lambda: nodes.problem)
         api.remove("nodes", "n1")
