@@ -15,6 +15,7 @@ from sources.kube import listing
 from sources.kube.api import Forbidden, Gone, ServerTime, Undecodable, Unreachable
 from sources.kube.listing import list_cluster, list_kind, list_raw
 from tests.simulator.kube.faults import After, Unconnected
+from tests.simulator.kube.watch_faults import compact
 from tests.sources.kube.api_fake import ScriptedApi
 from tests.sources.kube.raw import raw_node, raw_owned, raw_pod
 
@@ -54,7 +55,7 @@ def test_change_between_two_pages_does_not_tear_the_list(api: ApiServer) -> None
 
 
 def test_list_that_expires_on_the_way_is_begun_again(api: ApiServer) -> None:
-    api.faults.add(After(api.compact), path="/api/v1/nodes")
+    api.faults.add(After(lambda: compact(api)), path="/api/v1/nodes")
 
     assert len(list_kind(api, replace(listing.NODES, page=2)).values) == 5
     assert len(api.calls.of("list", "nodes")) == 1 + 1 + 3
@@ -69,7 +70,7 @@ def test_list_that_always_expires_is_given_up(api: ApiServer) -> None:
 
 
 def test_raw_list_is_begun_again_and_given_up_alike(api: ApiServer) -> None:
-    api.faults.add(After(api.compact), path="/api/v1/nodes")
+    api.faults.add(After(lambda: compact(api)), path="/api/v1/nodes")
     items, date, version = list_raw(api, "/api/v1/nodes", limit=2)
 
     assert len(items) == 5
