@@ -43,6 +43,12 @@ class ProcessSettings:
     context: str | None = None
 
 
+def env_option[Command: Callable[..., Any]](flag: str, *names: str, **settings: Any) -> Callable[[Command], Command]:  # noqa: ANN401  # click's settings
+    """Return an option that a variable can also set: `BAYPLAN_LOG_LEVEL` for `--log-level`."""
+    variable = "BAYPLAN_" + flag.removeprefix("--").replace("-", "_").upper()
+    return click.option(flag, *names, envvar=variable, show_envvar=True, **settings)
+
+
 def _object_name(_ctx: click.Context, _param: click.Parameter, text: str | None) -> str | None:
     """Reject an invalid object name, which would make every API request fail with 404."""
     if text is not None and not _OBJECT_NAME.fullmatch(text):
@@ -136,17 +142,15 @@ def _kubeconfig_or_default(_ctx: click.Context, _param: click.Parameter, given: 
 
 
 def _kubeconfig_option[Command: Callable[..., Any]](
-    default: str,
+    default: str = "~/.kube/config, or the ServiceAccount in a pod",
     *,
     only_with: str | None = None,
     unless: str | None = None,
     **settings: Any,  # noqa: ANN401  # click's settings
 ) -> Callable[[Command], Command]:
     """Return a decorator that adds `--kubeconfig`, and `--context` for `kube_context`."""
-    context = click.option(
+    context = env_option(
         "--context",
-        envvar="BAYPLAN_CONTEXT",
-        show_envvar=True,
         expose_value=False,
         callback=lambda ctx, _param, name: ctx.meta.update({_CONTEXT: name or None}),
         help="Context of the kubeconfig. Default: the current one.",
@@ -169,57 +173,41 @@ def kube_context() -> str | None:
 
 
 # For interactive commands only: a service must not pick up a user's credentials by default.
-kubeconfig_option = _kubeconfig_option(
-    "~/.kube/config, or the ServiceAccount in a pod", callback=_kubeconfig_or_default
-)
+kubeconfig_option = _kubeconfig_option(callback=_kubeconfig_or_default)
 # For a command that needs a cluster only with an eager `--live`: without it, a stale KUBECONFIG is no error.
-live_kubeconfig_option = _kubeconfig_option(
-    "~/.kube/config, or the ServiceAccount in a pod", only_with="live", callback=_kubeconfig_or_default
-)
+live_kubeconfig_option = _kubeconfig_option(only_with="live", callback=_kubeconfig_or_default)
 # The same for a command that needs a cluster unless it has an eager `--snapshot`.
-offline_kubeconfig_option = _kubeconfig_option(
-    "~/.kube/config, or the ServiceAccount in a pod", unless="snapshot", callback=_kubeconfig_or_default
-)
-kubeconfig_unless_files_option = _kubeconfig_option(
-    "~/.kube/config, or the ServiceAccount in a pod", unless="files", callback=_kubeconfig_or_default
-)
-namespace_option = click.option(
+offline_kubeconfig_option = _kubeconfig_option(unless="snapshot", callback=_kubeconfig_or_default)
+kubeconfig_unless_files_option = _kubeconfig_option(unless="files", callback=_kubeconfig_or_default)
+namespace_option = env_option(
     "--namespace",
     "-n",
-    envvar="BAYPLAN_NAMESPACE",
     default=DEFAULT_NAMESPACE,
     callback=_object_name,
-    show_envvar=True,
     show_default=True,
     help="Namespace where Bayplan is installed, not that of your workload.",
 )
 _SERVICE_OPTIONS: Final = (
     _kubeconfig_option("the pod's ServiceAccount"),
-    click.option(
+    env_option(
         "--policy",
         type=_PolicyName(dir_okay=False, path_type=Path),
         callback=lambda _ctx, _param, name: policy_file(name),
-        envvar="BAYPLAN_POLICY",
         default=DEFAULT_POLICY,
-        show_envvar=True,
         show_default=True,
         help="Policy file or preset. Valid changes take effect without a restart.",
     ),
-    click.option(
+    env_option(
         "--log-level",
         type=click.Choice(LogLevel, case_sensitive=False),
-        envvar="BAYPLAN_LOG_LEVEL",
         default=LogLevel.INFO.value,
-        show_envvar=True,
         show_default=True,
         help="Minimum level of messages to log.",
     ),
-    click.option(
+    env_option(
         "--log-format",
         type=click.Choice(LogFormat, case_sensitive=False),
-        envvar="BAYPLAN_LOG_FORMAT",
         default=LogFormat.TEXT.value,
-        show_envvar=True,
         show_default=True,
         help="Log format: plain text, or one JSON object per line.",
     ),
@@ -257,31 +245,20 @@ def common_options[Command: Callable[..., Any]](command: Command) -> Callable[..
 
 def host_option[Command: Callable[..., Any]](flag: str, *, meaning: str) -> Callable[[Command], Command]:
     """Return an option for a listening address, which a matching `BAYPLAN_*` variable can also set."""
-    return _listening_option(flag, str, default="127.0.0.1", meaning=meaning)
+    return env_option(flag, type=str, default="127.0.0.1", show_default=True, help=meaning)
 
 
 def port_option[Command: Callable[..., Any]](flag: str, *, default: int, meaning: str) -> Callable[[Command], Command]:
     """Return an option for a listening port, which a matching `BAYPLAN_*` variable can also set."""
-    return _listening_option(flag, click.IntRange(0, 65535), default=default, meaning=meaning)
-
-
-def _listening_option[Command: Callable[..., Any]](
-    flag: str, kind: type[str] | click.IntRange, *, default: object, meaning: str
-) -> Callable[[Command], Command]:
-    variable = "BAYPLAN_" + flag.removeprefix("--").replace("-", "_").upper()
-    return click.option(
-        flag, type=kind, envvar=variable, default=default, show_envvar=True, show_default=True, help=meaning
-    )
+    return env_option(flag, type=click.IntRange(0, 65535), default=default, show_default=True, help=meaning)
 
 
 def diagnostics_access_option[Command: Callable[..., Any]](diagnostics: str) -> Callable[[Command], Command]:
     """Return the option that says who may read a service's diagnostics."""
-    return click.option(
+    return env_option(
         "--diagnostics-access",
         type=click.Choice(["any", "loopback"]),
-        envvar="BAYPLAN_DIAGNOSTICS_ACCESS",
         default="any",
-        show_envvar=True,
         show_default=True,
         help=f"Who may read {diagnostics}, which reveal pod names. Port forwarding counts as loopback.",
     )
@@ -304,11 +281,9 @@ wide_output_option = click.option(
     help="Output format. `wide` is the table with every detail.",
 )
 
-policy_option = click.option(
+policy_option = env_option(
     "--policy",
     type=POLICY_NAME,
-    envvar="BAYPLAN_POLICY",
-    show_envvar=True,
     help=f"Policy file or preset. Default: the installed policy for a live cluster, or else {DEFAULT_PRESET}.",
 )
 

@@ -6,7 +6,6 @@ work that is due in the calling thread.
 
 import gc
 import threading
-from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from typing import Final
@@ -22,10 +21,8 @@ from extender.waiting.requeue import Waker
 from sources.kube.heartbeats import ReplicaLease
 from sources.kube.informers import ClusterWatch
 from sources.policy_file import PolicyFile
-from sources.runtime import COLLECTOR, Clock, Health, supervise
+from sources.runtime import COLLECTOR, Clock, Health, Task, supervised_thread
 from sources.signals.prober import Prober
-
-Task = Callable[[threading.Event], None]
 
 # A call about 5,000 nodes makes 5,000 short-lived objects, which should not start the garbage collector.
 # Full collections are left to `_freeze_heap`.
@@ -79,7 +76,7 @@ class BackgroundWork:
         """Start the watches, and a thread for each task."""
         self._workers.watch.start(self._stopping)
         for name, task in self._tasks().items():
-            thread = threading.Thread(target=self._supervise, args=(name, task), name=name, daemon=True)
+            thread = supervised_thread(name, task, stop=self._stopping, health=self._health, clock=self._clock)
             self._threads.append(thread)
             thread.start()
 
@@ -135,10 +132,6 @@ class BackgroundWork:
             "settle": self._freeze_heap,
             "wake": partial(workers.waker.run, idler=self.placement_idler),
         }
-
-    def _supervise(self, name: str, task: Task) -> None:
-        stop = self._stopping
-        supervise(name, lambda: task(stop), stop=stop, health=self._health, clock=self._clock)
 
     def _has_plan_or_waiting_pods(self) -> bool:
         plans = self._memory.plans

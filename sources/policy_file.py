@@ -6,12 +6,13 @@ The file is polled: a ConfigMap update swaps a symlink two levels up, which an i
 import logging
 import threading
 from collections.abc import Callable
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
 
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.loading import LoadedPolicy, load
+from policies.values.formatting import first_and_count
+from policies.values.handover import format_time
 from sources.input_files import InputError, line_at, read_input
 from sources.runtime import Clock, SystemClock
 from sources.text_files import decode_text
@@ -117,10 +118,10 @@ class PolicyFile:
             return  # already reported
         self._seen = seen
         self.rejected += 1
-        more = f" and {len(errors.problems) - 1} more" if len(errors.problems) > 1 else ""
+        when = format_time(self._clock.now())
         self._trouble = (
-            f"keeping policy {self._current.hash} because the file is invalid (as of {_time(self._clock.now())}): "
-            f"{errors.problems[0]}{more}"
+            f"keeping policy {self._current.hash} because the file is invalid (as of {when}): "
+            f"{first_and_count(errors.problems)}"
         )
         for problem in errors.problems[:_LOGGED]:
             _LOG.error("policy rejected: %s", problem)
@@ -129,10 +130,6 @@ class PolicyFile:
                 "policy rejected: %d more errors; `bayplan policy check` prints them all",
                 len(errors.problems) - _LOGGED,
             )
-
-
-def _time(seconds: float) -> str:
-    return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def _read(path: Path) -> bytes:

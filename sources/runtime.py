@@ -10,9 +10,13 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from functools import partial
 from typing import Final, Protocol
 
 from sources.crashes import Crash, CrashHistory, is_outage
+
+type Task = Callable[[threading.Event], None]
+"""Background work that runs until the event is set."""
 
 _LOG = logging.getLogger("sources.supervising")
 
@@ -168,6 +172,14 @@ def supervise(
         del error  # its traceback would keep the failed run's objects alive during the next run
         stop.wait(_pause(failures))
     health.report(name, TaskState.STOPPED)
+
+
+def supervised_thread(
+    name: str, task: Task, *, stop: threading.Event, health: Health, clock: Clock | None = None
+) -> threading.Thread:
+    """Return a daemon thread, not started yet, that runs `task(stop)` under `supervise`."""
+    run = partial(supervise, name, partial(task, stop), stop=stop, health=health, clock=clock)
+    return threading.Thread(target=run, name=name, daemon=True)
 
 
 def _run_once(name: str, run: Callable[[], None]) -> Exception | None:

@@ -1,6 +1,5 @@
 """What the process gives a webhook, and what it needs of one."""
 
-import threading
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol
@@ -10,10 +9,9 @@ from prometheus_client import CollectorRegistry
 from policies.model.loading import LoadedPolicy
 from sources.kube.api import KubeApi
 from sources.kube.informers import ClusterWatch
-from sources.runtime import Clock, Health
+from sources.runtime import Clock, Health, Task
 
 type Response = dict[str, Any]
-type Task = Callable[[threading.Event], None]
 
 
 class CurrentPolicy(Protocol):

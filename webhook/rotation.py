@@ -18,7 +18,7 @@ from copy import deepcopy
 from typing import Any, Final
 from urllib.parse import urlsplit
 
-from sources.kube.api import Conflict, KubeApi
+from sources.kube.api import MERGE_PATCH, Conflict, KubeApi
 from webhook.certificates import Identity, issue_identity, read_identity, split_bundle
 from webhook.routes import Route
 from webhook.tls import ServerTls
@@ -117,7 +117,7 @@ class OwnCertificates:
 
     def _patch(self, path: str, read: _Raw, **fields: object) -> None:
         body = {"metadata": {"resourceVersion": read["metadata"]["resourceVersion"]}, **fields}
-        self._api.request("PATCH", path, body=body, content_type="application/merge-patch+json")
+        self._api.request("PATCH", path, body=body, content_type=MERGE_PATCH)
 
 
 def _decode_secret(raw: _Raw) -> Identity | None:

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 from urllib.parse import urlsplit
 
-from sources.kube.api import Conflict, KubeApi
+from sources.kube.api import MERGE_PATCH, Conflict, KubeApi
 from webhook.routes import Route
 
 _LOG: Final = logging.getLogger("webhook.secret_path")
@@ -72,7 +72,7 @@ class SecretPath:
             return ""
         client["service"]["path"] = path = new_path(self._route)
         body = {"metadata": {"resourceVersion": raw["metadata"]["resourceVersion"]}, "webhooks": hooks}
-        self._api.request("PATCH", self._route.configuration, body=body, content_type="application/merge-patch+json")
+        self._api.request("PATCH", self._route.configuration, body=body, content_type=MERGE_PATCH)
         _LOG.info("wrote a new secret path into %s", raw["metadata"]["name"])
         return path
 

@@ -13,7 +13,7 @@ from sources.kube.api import ApiError, KubeApi, TimedApi
 from sources.liveness import Liveness
 from sources.policy_file import PolicyFile
 from sources.prometheus.health_metric import CrashCollector, GuardedCollector
-from sources.runtime import Clock, Health, SystemClock, supervise
+from sources.runtime import Clock, Health, SystemClock, Task, supervised_thread
 from webhook.metrics import StateCollector, WebhookMetrics
 from webhook.reviewer import ReviewerDependencies
 from webhook.reviews import ReviewEndpoint
@@ -89,7 +89,9 @@ class WebhookService:
         """Stop the threads, and finish the last writes unless that takes long."""
         self._stop.set()
         until = time.monotonic() + _FLUSH_WITHIN
-        for thread in [_start_thread("flush", self._reviewer.flush), *self._writers]:
+        flushing = threading.Thread(target=self._reviewer.flush, name="flush", daemon=True)
+        flushing.start()
+        for thread in [flushing, *self._writers]:
             thread.join(max(0.0, until - time.monotonic()))
 
     def why_unready(self) -> str | None:
@@ -146,12 +148,7 @@ class WebhookService:
                     _LOG.warning("%s", trouble)
             self._refresh_troubles[what] = trouble
 
-    def _supervise(self, name: str, run: Callable[[threading.Event], None]) -> threading.Thread:
-        task = partial(run, self._stop)
-        return _start_thread(name, partial(supervise, name, task, stop=self._stop, health=self._health))
-
-
-def _start_thread(name: str, run: Callable[[], object]) -> threading.Thread:
-    thread = threading.Thread(target=run, name=name, daemon=True)
-    thread.start()
-    return thread
+    def _supervise(self, name: str, task: Task) -> threading.Thread:
+        thread = supervised_thread(name, task, stop=self._stop, health=self._health)
+        thread.start()
+        return thread

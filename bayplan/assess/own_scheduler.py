@@ -13,6 +13,7 @@ import yaml
 
 from bayplan.assess.fitting.control_plane import SCHEDULER_FILE, ControlPlane, Distribution
 from bayplan.assess.fitting.pod_flags import Flags, is_hidden
+from policies.values.grouping import group_by
 
 _KUBEADM_FLAGS: Final = {"kubeconfig": "/etc/kubernetes/scheduler.conf"}
 _HEAD: Final = """\
@@ -102,9 +103,8 @@ def scheduler_files(control_plane: ControlPlane, *, all_nodes: bool) -> list[Sch
 
 
 def _files_by_flags(control_plane: ControlPlane) -> list[SchedulerFile]:
-    hosts_by_file: dict[SchedulerFile, list[str]] = {}
-    for host, flags in control_plane.scheduler_flags.items():
-        hosts_by_file.setdefault(_file_for(flags, control_plane.distribution), []).append(host)
+    flags = control_plane.scheduler_flags
+    hosts_by_file = group_by(flags, lambda host: _file_for(flags[host], control_plane.distribution))
     if len(hosts_by_file) > 1:
         return [replace(file, hosts=hosts) for file, hosts in hosts_by_file.items()]
     return [*hosts_by_file] or [_file_for(Flags(), control_plane.distribution)]

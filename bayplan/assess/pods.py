@@ -1,6 +1,5 @@
 """Which pods are misplaced, are stuck, or wait although there is room."""
 
-from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final
@@ -23,9 +22,10 @@ from policies.scope import is_serverless
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
+from policies.values.grouping import grouped
 from policies.values.messages import naming
 from policies.values.pods import Pod, live_pods
-from policies.values.resources import NOTHING, Resources, total
+from policies.values.resources import NOTHING, total
 
 # An unseen pod may satisfy an affinity or even out a spread, but cannot mend these.
 _PROVEN_BY_SOME_PODS: Final = (TaintCheck(), NodeAffinityCheck(), AntiAffinityCheck())
@@ -114,10 +114,8 @@ def find_waiting(cluster: Cluster, occupancy: Occupancy) -> Iterator[PodTrouble]
     """Yield the unschedulable pods that would fit if the free room of the nodes that admit them were in one place."""
     pods = live_pods(cluster.pods.values())
     nodes = sorted(cluster.nodes)
-    requested: dict[str | None, list[Resources]] = defaultdict(list)
-    for pod in pods:
-        requested[pod.node].append(pod.requests)
-    free = {name: cluster.nodes[name].allocatable - total(requested[name]) for name in nodes}
+    requested = grouped((pod.node, pod.requests) for pod in pods)
+    free = {name: cluster.nodes[name].allocatable - total(requested.get(name, ())) for name in nodes}
     answers: dict[object, bool] = {}
 
     def has_room(pod: Pod) -> bool:

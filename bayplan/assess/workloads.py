@@ -1,7 +1,6 @@
 """A row for each workload: its use, whether it may move, what a drain does to it, and what its owner can change."""
 
 import re
-from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
@@ -32,6 +31,7 @@ from policies.feasibility.pod_filters import run_predicates
 from policies.rules.registry import typical_candidate
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import ObstacleKind, Refusal
+from policies.values.grouping import group_by
 from policies.values.pods import Pod, is_stateful, live_pods
 from policies.values.resources import CPU, MEMORY, NOTHING
 from policies.values.workload_kinds import traits_of
@@ -113,9 +113,7 @@ class WorkloadTable:
         self, workloads: Workloads, samples: Mapping[str, Mapping[WorkloadRef, Sequence[float]]]
     ) -> list[WorkloadRow]:
         """Return a row for each workload with a live pod, by namespace and name. `samples` are by resource."""
-        pods_of: dict[WorkloadRef, list[Pod]] = defaultdict(list)
-        for pod in live_pods(self._context.cluster.pods.values()):
-            pods_of[workloads.ref_of(pod)].append(pod)
+        pods_of = group_by(live_pods(self._context.cluster.pods.values()), workloads.ref_of)
         return [
             self._row(ref, pods_of[ref], {name: samples.get(name, {}).get(ref, ()) for name in (CPU, MEMORY)})
             for ref in sorted(pods_of, key=lambda ref: (ref.namespace, ref.name, ref.kind))

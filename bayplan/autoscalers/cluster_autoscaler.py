@@ -12,12 +12,11 @@ from bayplan.helm import write_value
 from bayplan.installation.reader import InstallationReader
 from policies.consolidation.last_pods import DEFAULT_THRESHOLD, LONGEST_GRACE
 from policies.values.cluster import Cluster, Node
-from policies.values.formatting import format_share
+from policies.values.formatting import first_and_count, format_share
 from policies.values.handover import NODE_POOL
 from policies.values.pods import duration, live_pods
 from policies.values.resources import CPU, MEMORY
 from policies.values.workload_kinds import DAEMON_SET, traits_of
-from sources.signals.reader import first_and_count
 
 _THRESHOLD: Final = "scale-down-utilization-threshold"
 _UNNEEDED: Final = "scale-down-unneeded-time"

@@ -3,7 +3,7 @@
 from collections import defaultdict
 
 from policies.values.consolidation import Consolidation, Pin, PinGain
-from policies.values.formatting import format_count, format_number
+from policies.values.formatting import first_and_count, format_count, format_number
 
 _NAMED = 3
 
@@ -23,10 +23,9 @@ def describe_gain(gain: PinGain, answer: Consolidation, *, priced: bool) -> str:
     now, then = (
         f" (cost {format_number(result.saving)})" if priced and result.nodes else "" for result in (answer, gain)
     )
-    names = [f"{ref.namespace}/{ref.name}" for ref in gain.workloads[:_NAMED]]
-    more = f" and {len(gain.workloads) - _NAMED} more" if len(gain.workloads) > _NAMED else ""
+    names = [f"{ref.namespace}/{ref.name}" for ref in gain.workloads]
     today = f"{format_count(len(answer.nodes), 'node') if answer.nodes else 'No node'} could go now{now}"
-    return f"{today}; {gain.nodes}{then} if {', '.join(names)}{more} may move"
+    return f"{today}; {gain.nodes}{then} if {first_and_count(names, most=_NAMED)} may move"
 
 
 def pins_by_check(answer: Consolidation) -> dict[str, list[tuple[str, Pin, bool]]]:

@@ -9,6 +9,7 @@ from bayplan.helm import VALUES_FILE, write_value
 from bayplan.objectives.probes import ObjectiveProbes, needs_prometheus
 from policies.model.rules.objectives import ObjectivesRule
 from policies.values.formatting import name_some, printable
+from policies.values.grouping import grouped
 from policies.values.pods import LATENCY
 from sources.signals.combined import SENSITIVE_NEEDS
 from sources.signals.objectives.latency_readings import in_force, latency_of
@@ -26,10 +27,7 @@ def objective_findings(probes: ObjectiveProbes) -> list[Finding]:
 
 def _by_text(texts: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
     """Turn pairs of workload and text into pairs of text and workloads, the most common first."""
-    names: dict[str, list[str]] = {}
-    for name, text in sorted(texts):
-        if text:
-            names.setdefault(text, []).append(name)
+    names = grouped((text, name) for name, text in sorted(texts) if text)
     return [(text, name_some(names[text])) for text in sorted(names, key=lambda text: -len(names[text]))]
 
 

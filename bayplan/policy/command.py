@@ -17,6 +17,7 @@ from bayplan.options import (
     POLICY_NAME,
     checked_prometheus_url,
     duration,
+    env_option,
     live_kubeconfig_option,
     namespace_option,
     output_option,
@@ -62,11 +63,9 @@ def policy() -> None:
     help="Also run every query and check that it covers the cluster's nodes and pods.",
 )
 @click.option("--prometheus-url", metavar="URL", help="With --live, query this URL instead of signals.prometheus.url.")
-@click.option(
+@env_option(
     "--as-services",
     is_flag=True,
-    envvar="BAYPLAN_AS_SERVICES",
-    show_envvar=True,
     help="Fail only if the services would not start: a query with a syntax error is then a warning.",
 )
 @live_kubeconfig_option

@@ -25,7 +25,7 @@ from policies.model.kubelet import IO
 from policies.model.loading import content_hash
 from policies.model.policy import Policy, with_prometheus
 from policies.values.cluster import Cluster
-from policies.values.formatting import printable
+from policies.values.formatting import first_and_count, printable
 from sources.kube.api import ServerTime
 from sources.kube.client import KubeClient
 from sources.kube.listing import NODES, PODS, list_cluster
@@ -34,7 +34,6 @@ from sources.signals.probing import (
     Probe,
     Report,
 )
-from sources.signals.reader import first_and_count
 
 _MOST_ROWS: Final = 50
 

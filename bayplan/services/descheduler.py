@@ -22,6 +22,7 @@ from bayplan.options import (
     common_options,
     diagnostics_access_option,
     duration,
+    env_option,
     host_option,
     output_option,
     port_option,
@@ -58,28 +59,22 @@ def descheduler() -> None:
 @descheduler.command(epilog=examples("bayplan descheduler run --once --policy policy.yaml --kubeconfig ~/.kube/config"))
 @common_options
 @click.option("--once", is_flag=True, help="Run a single cycle, print its decisions and exit.")
-@click.option(
+@env_option(
     "--interval",
     callback=duration,
     metavar="DURATION",
-    envvar="BAYPLAN_INTERVAL",
-    show_envvar=True,
     help="Time between cycles. Default: the policy's `signals.step`.",
 )
 @host_option("--host", meaning="Address to listen on for probes and metrics.")
 @port_option("--port", default=8889, meaning="Port for /healthz, /readyz and /metrics. Ignored with --once.")
 @diagnostics_access_option("the details of /readyz")
-@click.option(
+@env_option(
     "--failed-solves",
     type=click.Path(file_okay=False, path_type=Path),
-    envvar="BAYPLAN_FAILED_SOLVES",
-    show_envvar=True,
     help="Directory in which to save problems that the solver failed on, for `bayplan plan replay`. Default: none.",
 )
-@click.option(
+@env_option(
     "--keeper-image",
-    envvar="BAYPLAN_KEEPER_IMAGE",
-    show_envvar=True,
     help="Image for `plan.keeper`, which its admission policy must allow. Default: Kubernetes' pause image.",
 )
 @output_option

@@ -9,7 +9,14 @@ import click
 
 from bayplan.exits import ClusterUnreachable, exit_on_bad_policy
 from bayplan.logs import set_up_logging
-from bayplan.options import ProcessSettings, common_options, diagnostics_access_option, host_option, port_option
+from bayplan.options import (
+    ProcessSettings,
+    common_options,
+    diagnostics_access_option,
+    env_option,
+    host_option,
+    port_option,
+)
 from extender.http.server import ExtenderServer, ListenerConfig
 from extender.scores.polling import signal_source_opener
 from extender.service import ExtenderDependencies, ExtenderService
@@ -43,33 +50,25 @@ def extender() -> None:
 @host_option("--admin-host", meaning="Address for probes, metrics and explanations.")
 @port_option("--admin-port", default=8889, meaning="Port for probes, metrics and explanations.")
 @diagnostics_access_option("/explain, /nodes and the details of /readyz")
-@click.option(
+@env_option(
     "--page",
     is_flag=True,
-    envvar="BAYPLAN_PAGE",
-    show_envvar=True,
     help="Serve the web UI for `bayplan page` on the admin port (loopback clients only).",
 )
-@click.option(
+@env_option(
     "--scheduler-lease",
     metavar="NAME",
-    envvar="BAYPLAN_SCHEDULER_LEASE",
-    show_envvar=True,
     help="Leader Lease of a kube-scheduler in the same pod. While another pod holds it, Prometheus is rarely asked.",
 )
-@click.option(
+@env_option(
     "--tls-certificate",
     type=_FILE,
-    envvar="BAYPLAN_TLS_CERTIFICATE",
-    show_envvar=True,
     help="Server certificate (PEM).",
 )
-@click.option("--tls-key", type=_FILE, envvar="BAYPLAN_TLS_KEY", show_envvar=True, help="Server private key (PEM).")
-@click.option(
+@env_option("--tls-key", type=_FILE, help="Server private key (PEM).")
+@env_option(
     "--tls-client-ca",
     type=_FILE,
-    envvar="BAYPLAN_TLS_CLIENT_CA",
-    show_envvar=True,
     help="CA certificate (PEM). If set, clients must present a certificate signed by this CA.",
 )
 def run(  # noqa: PLR0913  # one parameter an option, all by keyword

@@ -10,7 +10,7 @@ import click
 
 from bayplan.exits import ClusterUnreachable, exit_on_bad_policy
 from bayplan.logs import set_up_logging
-from bayplan.options import ProcessSettings, common_options, host_option, port_option
+from bayplan.options import ProcessSettings, common_options, env_option, host_option, port_option
 from sources.kube.api import ApiError
 from sources.kube.client import connect
 from sources.policy_file import PolicyFile
@@ -30,18 +30,14 @@ def webhook() -> None:
 @host_option("--host", meaning="Address to listen on, with both ports.")
 @port_option("--port", default=10250, meaning="Port for the API server's calls (TLS).")
 @port_option("--admin-port", default=8080, meaning="Port for probes and metrics.")
-@click.option(
+@env_option(
     "--tls-dir",
     type=click.Path(exists=True, file_okay=False, path_type=Path),
-    envvar="BAYPLAN_TLS_DIR",
-    show_envvar=True,
     help="Directory with tls.crt and tls.key, which are reloaded. Default: the webhook makes its own certificates.",
 )
-@click.option(
+@env_option(
     "--tls-client-ca",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    envvar="BAYPLAN_TLS_CLIENT_CA",
-    show_envvar=True,
     help="CA certificate (PEM). If set, clients must present a certificate signed by this CA.",
 )
 # In seconds, for tests.

@@ -16,6 +16,7 @@ from policies.eviction.checks.cluster import PAUSED
 from policies.eviction.checks.order import CHECK_NAMED
 from policies.totals.wording import Balance
 from policies.values.formatting import format_count, format_duration, format_share, name_some, printable, shorten
+from policies.values.grouping import group_by
 from policies.values.messages import naming
 from policies.values.status import STALE, State
 from sources.kube.decode.fields import unix_seconds, unix_seconds_or_none
@@ -294,9 +295,8 @@ def _held_evictions(status: _Json) -> Iterator[Section]:
         if HELD_EVICTIONS in status["missing"]:
             yield Section(title="Delayed evictions: unknown")
         return
-    nodes: dict[str, list[_Json]] = {}
-    for hold in sorted(holds["open"], key=lambda hold: not hold["held"]):
-        nodes.setdefault(hold["node"], []).append(hold)
+    held_first = sorted(holds["open"], key=lambda hold: not hold["held"])
+    nodes = group_by(held_first, lambda hold: hold["node"])
     entries = []
     for node, (first, *others) in nodes.items():
         pods = first["pod"] + (f" and {len(others)} more" if others else "")

@@ -15,7 +15,7 @@ from bayplan.examples import examples
 from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.logs import LogFormat, LogLevel, set_up_logging
-from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting, whole_option
+from bayplan.options import POLICY_NAME, env_option, html_option, output_option, refuse_overwriting, whole_option
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
@@ -115,13 +115,11 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 
 @click.command(epilog=examples("bayplan replay hour.jsonl --enforce"))
 @click.argument("file", type=click.Path(exists=True, path_type=Path))
-@click.option(
+@env_option(
     "--policy",
     type=POLICY_NAME,
     default=DEFAULT_PRESET,
     show_default=True,
-    envvar="BAYPLAN_POLICY",
-    show_envvar=True,
     help="Policy file or preset.",
 )
 @_compare_option

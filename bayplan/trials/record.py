@@ -20,6 +20,7 @@ from bayplan.options import (
     POLICY_NAME,
     check_destination,
     duration,
+    env_option,
     kubeconfig_option,
     namespace_option,
     output_option,
@@ -58,13 +59,11 @@ _QUERY_TIMEOUT: Final = 30.0  # ranges over all pods take longer than the servic
 )
 @click.option("--watch", callback=duration, metavar="DURATION", help="Record changes for this long, or until Ctrl-C.")
 @click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
-@click.option(
+@env_option(
     "--policy",
     "policies",
     multiple=True,
     type=POLICY_NAME,
-    envvar="BAYPLAN_POLICY",
-    show_envvar=True,
     help="Policy file or preset whose queries to record. May be repeated. Default: the installed policy.",
 )
 @kubeconfig_option

@@ -14,7 +14,7 @@ from policies.values.cluster import CLOSED_TAINT, Node, is_closed
 from policies.values.handover import OpenCause, format_time
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, HANDOVER_MARKS, OPENED_AT, OPENED_BECAUSE
 from sources.kube import listing
-from sources.kube.api import ApiError, Conflict, KubeApi, NotFound, Undecodable
+from sources.kube.api import MERGE_PATCH, ApiError, Conflict, KubeApi, NotFound, Undecodable
 from sources.kube.decode.objects import decode_node
 
 _LOG: Final = logging.getLogger("descheduler.closing")
@@ -100,9 +100,7 @@ def _try_change(api: KubeApi, name: str, marks: Mapping[str, str], *, closed: bo
     conditions = {key: raw["metadata"][key] for key in ("uid", "resourceVersion")}
     body = {"metadata": {**conditions, "annotations": {**_NO_MARKS, **marks}}, "spec": {"taints": taints or None}}
     try:
-        patched = api.request(
-            "PATCH", f"{_NODES}/{name}", body=body, content_type="application/merge-patch+json", timeout=CALL_SECONDS
-        )
+        patched = api.request("PATCH", f"{_NODES}/{name}", body=body, content_type=MERGE_PATCH, timeout=CALL_SECONDS)
     except NotFound:
         return None
     return _decode(patched.body)

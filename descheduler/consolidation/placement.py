@@ -15,7 +15,7 @@ import numpy as np
 
 from descheduler.consolidation.zones import guard_zones
 from descheduler.plans.problem.constraints import spreads
-from descheduler.plans.problem.items import ProblemLayout, grouped
+from descheduler.plans.problem.items import ProblemLayout
 from descheduler.solver.problem import PodAntiAffinity, Spread
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.feasibility import preferences
@@ -25,6 +25,7 @@ from policies.feasibility.replacement import beside_original
 from policies.model.rules import soft
 from policies.model.rules.base import RuleSettings
 from policies.values.cluster import WorkloadRef
+from policies.values.grouping import grouped
 from policies.values.node_sizes import accelerators_in, count_accelerators
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Constraints, ExpectedPod, Pod, PodTerm, is_stateful

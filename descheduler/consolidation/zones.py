@@ -10,11 +10,12 @@ from typing import NamedTuple
 
 import numpy as np
 
-from descheduler.plans.problem.items import ProblemLayout, grouped
+from descheduler.plans.problem.items import ProblemLayout
 from descheduler.solver.problem import PodAntiAffinity
 from policies.feasibility.occupancy import Mask
 from policies.feasibility.preferences import ZONE
 from policies.values.cluster import WorkloadRef
+from policies.values.grouping import grouped
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import ExpectedPod, Pod
 

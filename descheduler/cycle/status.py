@@ -28,6 +28,7 @@ from policies.scope import opted_in_namespaces
 from policies.surge.transitions import surge_of
 from policies.values.cluster import ready_for
 from policies.values.evictions import EvictionRecord, Outcome, RecordState, Refusal, Scope
+from policies.values.formatting import first_and_count
 from policies.values.handover import is_being_removed
 from policies.values.messages import cause_of, with_cause
 from policies.values.records import lacks_outcome, may_count
@@ -35,7 +36,6 @@ from policies.values.signals import Freshness, Grid, SignalHistory
 from policies.values.status import WAITS_FOR_REPLICA, CauseKind, State, Status
 from sources.kube.api import KubeApi, may_evict
 from sources.runtime import Clock
-from sources.signals.reader import first_and_count
 
 _KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, saturated_nodes.NO_HISTORY: CauseKind.NO_HISTORY}  # by check
 _ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs

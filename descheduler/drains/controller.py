@@ -2,7 +2,7 @@
 
 import logging
 import threading
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
@@ -28,10 +28,11 @@ from policies.eviction.checks.stateful import is_single
 from policies.eviction.context import live_context
 from policies.eviction.known_load import KnownLoad
 from policies.model.policy import Policy
-from policies.values.cluster import PODS, REPLICA_SETS, Cluster, WorkloadRef
+from policies.values.cluster import PODS, REPLICA_SETS, Cluster
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.evictions import EvictionRecord
+from policies.values.grouping import grouped
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.surges import ROLLBACK_LASTS
@@ -150,9 +151,7 @@ class DrainController:
     def _step_all(self, known: dict[str, EvictionHold]) -> None:
         deps = self._deps
         starter = SurgeStarter(deps.api, clock=deps.clock, namespace=self._namespace, leads=deps.leads)
-        of_workload: defaultdict[WorkloadRef | None, list[str]] = defaultdict(list)
-        for uid, hold in known.items():
-            of_workload[hold.workload].append(uid)
+        of_workload = grouped((hold.workload, uid) for uid, hold in known.items())
         opened = sorted((hold for hold in known.values() if not hold.ended), key=self._turn_of)
         surges = sum(map(self._surges, opened))
         controls = Controls()

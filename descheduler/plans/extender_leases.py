@@ -11,17 +11,13 @@ proceed.
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from typing import Any, Final
+from typing import Any
 
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
-from sources.kube.leases import REPLICA_PREFIX, STEERING_PREFIX, leases_path, served_schedulers
+from sources.kube.heartbeats import LIVES_FOR
+from sources.kube.leases import DROPPED, LEFT_OUT, PLAN, REPLICA_PREFIX, STEERING_PREFIX, leases_path, served_schedulers
 from sources.runtime import Clock
-
-LIVES_FOR: Final = 6.0
-PLAN: Final = "bayplan.dev/plan"
-DROPPED: Final = "bayplan.dev/plan-dropped"
-LEFT_OUT: Final = "bayplan.dev/plan-left-out"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

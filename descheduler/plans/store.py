@@ -9,14 +9,13 @@ from typing import Final
 
 from policies.values.plans import Plan, PlanPhase, PlanSlot
 from sources.kube import api, custom_resources, listing
-from sources.kube.api import KubeApi
+from sources.kube.api import MERGE_PATCH, KubeApi
 from sources.kube.decode.fields import ListDecoder, MalformedObject, decode_checked
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.planning.store")
 
 _SLOT_LOG: Final = logging.getLogger("descheduler.planning.slot")
-_MERGE: Final = "application/merge-patch+json"
 _CALL_SECONDS: Final = 2.0
 _WRITE_EVERY: Final = 1.0
 _CONFLICT_TRIES: Final = 3
@@ -179,7 +178,7 @@ class PlanStore:
 
     def _patch(self, name: str, body: dict[str, object]) -> Plan:
         path = custom_resources.plans_path(self._namespace, name)
-        answer = self._api.request("PATCH", path, body=body, content_type=_MERGE, timeout=_CALL_SECONDS)
+        answer = self._api.request("PATCH", path, body=body, content_type=MERGE_PATCH, timeout=_CALL_SECONDS)
         return custom_resources.decode_plan(answer.body)
 
     def _noted(self, written: Plan, *, as_: Plan | None = None) -> Plan:

@@ -14,7 +14,6 @@ import logging
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from descheduler.cycle.cycle import Cycle
@@ -39,7 +38,7 @@ from sources.kube.signal_store import ClusterSignalStore
 from sources.liveness import Liveness
 from sources.prometheus.health_metric import collecting
 from sources.prometheus.usage import METER
-from sources.runtime import COLLECTOR, Health, supervise
+from sources.runtime import COLLECTOR, Health, supervise, supervised_thread
 from sources.signals.prober import Prober
 from sources.signals.probing import Targets
 
@@ -281,11 +280,7 @@ class Process:
 
     def _thread(self, name: str, run: Callable[[threading.Event], None], *, stop: threading.Event) -> threading.Thread:
         """Return a thread that calls `run(stop)`, and calls it again after a crash."""
-
-        def target() -> None:
-            supervise(name, partial(run, stop), stop=stop, health=self.health, clock=self.setting.clock)
-
-        return threading.Thread(target=target, name=name, daemon=True)
+        return supervised_thread(name, run, stop=stop, health=self.health, clock=self.setting.clock)
 
     def _shut_down(self, plans: PlanService | None, threads: Iterable[threading.Thread]) -> None:
         """Join the stopping threads, release the Lease, and close the signal reader and the plan service."""

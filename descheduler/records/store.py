@@ -29,7 +29,7 @@ from policies.values.index import ClusterIndex
 from policies.values.records import Records, as_records, lacks_outcome
 from policies.values.surges import Cause
 from sources.kube import api, custom_resources, listing
-from sources.kube.api import KubeApi
+from sources.kube.api import MERGE_PATCH, KubeApi
 from sources.kube.decode.fields import ListDecoder, MalformedObject
 from sources.runtime import Clock
 
@@ -38,7 +38,6 @@ _LOG: Final = logging.getLogger("descheduler.ledger")
 OBSERVED_PREFIX: Final = "observed-"
 
 type StillRuns = Callable[[EvictionRecord], bool | None]
-_MERGE: Final = "application/merge-patch+json"
 _WRITE_SECONDS: Final = 5.0
 _SETTLE_EVERY: Final = 5.0
 # A record has two writers: its creator writes the call's outcome, the leader where the replacement landed. Each patches
@@ -411,7 +410,7 @@ class RecordStore:
             "metadata": {"resourceVersion": record.resource_version},
             "status": custom_resources.encode_record_status(record),
         }
-        answer = self._change("PATCH", record.name, body=body, content_type=_MERGE)
+        answer = self._change("PATCH", record.name, body=body, content_type=MERGE_PATCH)
         return _dated(custom_resources.decode_record(answer.body), record.at if answer.date is None else answer.date)
 
     def calling(self, record: EvictionRecord) -> None:
@@ -543,7 +542,7 @@ class RecordStore:
     def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> Mapping[str, object]:
         """Write some fields of a record's status, and return the status that the API server stored."""
         status = {key: value for key, value in custom_resources.encode_record_status(record).items() if key in fields}
-        answer = self._change("PATCH", record.name, body={"status": status}, content_type=_MERGE)
+        answer = self._change("PATCH", record.name, body={"status": status}, content_type=MERGE_PATCH)
         return answer.body.get("status") or {}
 
 

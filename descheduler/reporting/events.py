@@ -19,7 +19,7 @@ from policies.values.other_namespaces import confined_to
 from policies.values.pods import Pod
 from policies.values.workload_kinds import KINDS
 from sources.kube import api
-from sources.kube.api import KubeApi
+from sources.kube.api import MERGE_PATCH, KubeApi
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.eventing")
@@ -138,7 +138,7 @@ class EventWriter:
             "message": self._published(notice),
             "lastTimestamp": format_time(self._clock.now()),
         }
-        self._api.request("PATCH", path, body=change, content_type="application/merge-patch+json", timeout=2.0)
+        self._api.request("PATCH", path, body=change, content_type=MERGE_PATCH, timeout=2.0)
 
     def _body(self, notice: Notice) -> dict[str, Any]:
         involved = {"kind": notice.kind, "name": notice.name, "uid": notice.uid}

@@ -17,17 +17,12 @@ from policies.plans.claims import Claims, PlacementClaim
 from policies.plans.reservations import NodeReservations
 from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Pod
+from sources.kube.leases import DROPPED, LEFT_OUT, PLAN
 
 _LOG = logging.getLogger("extender.orders")
-PLAN: Final = "bayplan.dev/plan"
-"""On an extender's Lease: the UID and revision of the plan that it follows."""
-DROPPED: Final = "bayplan.dev/plan-dropped"
-"""On an extender's Lease: the last plan that it dropped, because the PlanSlot was not renewed."""
 # Older dropped plans can be forgotten, as no slot names them any more.
 _MOST_DROPPED: Final = 50
 
-LEFT_OUT: Final = "bayplan.dev/plan-left-out"
-"""On an extender's Lease: a planned node that kube-scheduler did not offer."""
 # A plan ends within a minute or two, but an operator investigates it later.
 _REPORT_OMISSION_FOR: Final = 3600.0
 

@@ -35,6 +35,7 @@ from policies.model.signals import QUERY_FIELDS, Signals
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.scope import left_out_nodes, nodes_with_series, sick_nodes, workload_of
 from policies.values.evictions import EvictionRecord, Landing
+from policies.values.indexer import set_or_remove
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory
@@ -323,12 +324,12 @@ class NodeScoreCache:
         node = standing.node
         rating = rate_node(standing, filter_below=self._compiled_policies.current.policy.buoyancy.filter_below)
         was_below = node in self.ratings.below
-        _enter(self.ratings.below, node, rating.below)
-        _enter(self.ratings.scores, node, rating.score)
+        set_or_remove(self.ratings.below, node, rating.below)
+        set_or_remove(self.ratings.scores, node, rating.score)
         if self.ratings.ranking is None:
-            _enter(self.lines, node, None if rating.score is None else score_line(node, rating.score))
+            set_or_remove(self.lines, node, None if rating.score is None else score_line(node, rating.score))
         self.table.rate(node, score=rating.score, overloaded=rating.below is not None)
-        _enter(self.ratings.capped, node, rating.capped)
+        set_or_remove(self.ratings.capped, node, rating.capped)
         if was_below and rating.below is None:
             self._freed.set()
 
@@ -362,10 +363,3 @@ def _measured(grid: Grid, node: str) -> ResourceSample:
     row = grid.row.get(node)
     age = math.nan if row is None else float(grid.ages[row, -1])
     return ResourceSample(grid.newest(node), None if math.isnan(age) else age)
-
-
-def _enter[T](entries: dict[str, T], node: str, value: T | None) -> None:
-    if value is None:
-        entries.pop(node, None)
-    else:
-        entries[node] = value

@@ -25,7 +25,7 @@ from policies.values.pods import Pod
 from policies.values.signals import SignalHistory
 from sources.kube.api import KubeApi
 from sources.metrics_server.past import UsagePast
-from sources.runtime import Clock, Health, supervise
+from sources.runtime import Clock, Health, supervised_thread
 from sources.signals.factory import open_load, open_signals
 from sources.signals.node_copies import NodeChanges
 from sources.signals.reader import InventoryProvider, OpenReader, QueryErrorLog
@@ -330,12 +330,9 @@ def _with_slacks(reading: OpenReader | SubprocessSignalReader, opening: SignalSo
     )
     stop = threading.Event()
 
-    def fold() -> None:
-        supervise("slacks", lambda: folder.run(stop), stop=stop, health=opening.health, clock=opening.clock)
-
     def close() -> None:
         stop.set()
         reading.close()
 
-    threading.Thread(target=fold, name="slacks", daemon=True).start()
+    supervised_thread("slacks", folder.run, stop=stop, health=opening.health, clock=opening.clock).start()
     return Sources(signals=reading, slacks=folder, close=close)

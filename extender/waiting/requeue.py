@@ -13,7 +13,7 @@ from typing import Final
 from extender.idling import Idler
 from extender.replica_state import ReplicaState
 from extender.waiting.requeue_after_veto import VetoWaker
-from sources.kube.api import ApiError, Forbidden, KubeApi, ServerError, StatusError, TooManyRequests
+from sources.kube.api import MERGE_PATCH, ApiError, Forbidden, KubeApi, ServerError, StatusError, TooManyRequests
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.waking")
@@ -27,7 +27,6 @@ _NOT_PERMITTED: Final = (
     "with the cluster's own kube-scheduler, write `nominate: true` under `extender` into values.yaml, "
     "which grants it only in the namespaces where Bayplan enforces"
 )
-_MERGE: Final = "application/merge-patch+json"
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,7 +121,7 @@ class Waker:
             path = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}/status"
             body = {"metadata": {"uid": pod.uid}, "status": {"nominatedNodeName": node}}
             try:
-                self._api.request("PATCH", path, body=body, content_type=_MERGE, timeout=2.0)
+                self._api.request("PATCH", path, body=body, content_type=MERGE_PATCH, timeout=2.0)
             except ApiError as problem:
                 _LOG.warning("failed to set the nominated node of %s to %s: %s", pod, node or "none", problem)
                 memory.metrics.nominations.labels("failed").inc()
@@ -142,7 +141,7 @@ class Waker:
         self._tried = now
         body = {"metadata": {"annotations": {ANNOTATION: f"{self._clock.now():.3f}"}}}
         try:
-            self._api.request("PATCH", self._pod.path, body=body, content_type=_MERGE, timeout=2.0)
+            self._api.request("PATCH", self._pod.path, body=body, content_type=MERGE_PATCH, timeout=2.0)
         except ApiError as problem:
             words = f"cannot trigger a retry of waiting pods: patching {self._pod.name} failed: {problem}"
             if words != self.trouble:

@@ -19,7 +19,7 @@ from typing import Any, Final, NamedTuple
 from extender.http.codec import Victims
 from extender.replica_state import ReplicaState
 from policies.values.pods import Pod
-from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, may
+from sources.kube.api import MERGE_PATCH, ApiError, Forbidden, KubeApi, NotFound, may
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.waking")
@@ -29,7 +29,6 @@ _ASK_ABILITY_EVERY: Final = 600.0
 _ASK_AGAIN_AFTER: Final = 30.0  # if the API server did not answer
 _FIRST_VERSION: Final = (1, 33)  # kube-scheduler 1.32 ignores the end of a nomination
 _TIMEOUT: Final = 2.0
-_MERGE: Final = "application/merge-patch+json"
 
 
 class _Nomination(NamedTuple):
@@ -129,4 +128,4 @@ class VetoWaker:
         """Set a pod's nominated node unless the pod has changed since it was read, and return the new pod."""
         version = pod["metadata"]["resourceVersion"]
         body = {"metadata": {"resourceVersion": version}, "status": {"nominatedNodeName": node}}
-        return self._api.request("PATCH", f"{path}/status", body=body, content_type=_MERGE, timeout=_TIMEOUT).body
+        return self._api.request("PATCH", f"{path}/status", body=body, content_type=MERGE_PATCH, timeout=_TIMEOUT).body

@@ -5,7 +5,6 @@ takes the usage that the services' workloads do not explain for the Job's.
 """
 
 import math
-from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import replace
 from typing import Final
@@ -16,6 +15,7 @@ from policies.buoyancy.assumed_load import LoadEstimator, WorkloadPod, full_capa
 from policies.buoyancy.expected_overload import SMALL_SHARE
 from policies.buoyancy.saturation import Anchors, Saturation, amount, estimated_pressure
 from policies.model.policy import Policy
+from policies.values.grouping import group_by
 from policies.values.resources import CPU
 from policies.values.workload_kinds import traits_of
 
@@ -32,9 +32,7 @@ def doubt_leftovers(
     layer = saturation.resources.index(CPU)
     scores = saturation.scores[layer, :, -1]
     busy = {saturation.nodes[row] for row in np.flatnonzero(scores > _BUSY)}
-    by_node = defaultdict[str, list[WorkloadPod]](list)
-    for resident in pods_on(busy) if busy else ():
-        by_node[resident.pod.node or ""].append(resident)
+    by_node = group_by(pods_on(busy) if busy else (), lambda resident: resident.pod.node or "")
 
     signal = policy.signals.resources[CPU]
     doubt = saturation.doubt.copy()

@@ -5,13 +5,13 @@ negative one. `bottleneck.py` places new pods by it.
 """
 
 import math
-from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from statistics import fmean
 from typing import Final, NamedTuple
 
 from policies.model.signals import Signals
+from policies.values.grouping import grouped
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY, PODS
 
@@ -83,9 +83,7 @@ def _mix(
 
     # A workload that is not measured yet is taken to be like those that request the same.
     sizes = {name: _size(requested[name], replicas=count) for name, count in replicas.items()}
-    alike = defaultdict[Size, list[Appetite]](list)
-    for name, appetite in appetites.items():
-        alike[sizes[name]].append(appetite)
+    alike = grouped((sizes[name], appetite) for name, appetite in appetites.items())
     by_size = {size: _mean(found) for size, found in alike.items() if any(size)}
     guessed = {name: by_size[size] for name, size in sizes.items() if size in by_size}
     return ResourceMix(measured=measured, by_workload=guessed | appetites, by_size=by_size)

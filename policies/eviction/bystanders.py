@@ -23,7 +23,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain
 from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
-from policies.values.formatting import format_share
+from policies.values.formatting import first_and_count, format_share
 
 BYSTANDER: Final = "bystander"
 """The pod is too small to help, because other pods cause the load.
@@ -241,6 +241,5 @@ def _causes(overload: Overload, check: CandidateCheck) -> Iterator[str]:
         yield f"{unexplained:.0%} is not attributed to any pod"
     if round(overload.pressure, 2) > 0:
         yield f"pressure adds {overload.pressure:.0%}"
-    if unmeasured := overload.unmeasured:
-        more = f" and {len(unmeasured) - 1} more" if len(unmeasured) > 1 else ""
-        yield f"not measured: {unmeasured[0]}{more}"
+    if overload.unmeasured:
+        yield f"not measured: {first_and_count(overload.unmeasured)}"

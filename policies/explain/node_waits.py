@@ -23,6 +23,7 @@ from policies.model.policy import Policy, memory_rules, rate_window
 from policies.model.signals import DEFAULT_RATE_WINDOW
 from policies.values.evictions import EvictionRecord
 from policies.values.formatting import format_duration, format_resource, format_share
+from policies.values.grouping import group_by
 from policies.values.resources import MEMORY
 
 
@@ -38,16 +39,13 @@ def node_lines(situation: Situation, loads: Mapping[str, Mapping[str, float]]) -
             busiest.append((known.score, node, known.resource))
     busiest.sort(key=lambda load: (-load[0], load[1]))
 
-    records_by_node: dict[str, list[EvictionRecord]] = {}
-    for record in situation.records if busiest else ():
-        records_by_node.setdefault(record.node, []).append(record)
-
+    records_by_node = group_by(situation.records if busiest else (), lambda record: record.node)
     free_at = limits_free_at(situation) if busiest and situation.reported.overloads else {}
     saturated = []
     overloaded = []
     for score, node, resource in busiest:
         trouble = f"{node} is at {_percent(policy, resource, score)} {format_resource(resource)}"
-        records = records_by_node.get(node, [])
+        records = records_by_node.get(node, ())
         if above(score, 1 - policy.buoyancy.deschedule_below):
             allowed_at = max(free_at.get(node, 0.0), free_at.get(None, 0.0))
             line = _saturated_line(situation, node, resource, trouble=trouble, records=records, allowed_at=allowed_at)

@@ -10,6 +10,7 @@ from policies.model.policy import Policy
 from policies.model.queries import PLACEHOLDERS, fixed_ranges, placeholders_in
 from policies.model.signals import samples_wanted
 from policies.values.enrolment import SECOND_SCHEDULER
+from policies.values.formatting import first_and_count
 from policies.values.pods import DEFAULT_SCHEDULER
 
 _FOUR_SLOW_SCRAPES: Final = 240.0  # one a minute, as some charts have it
@@ -66,10 +67,9 @@ def _placeholders(policy: Policy) -> Iterator[Remark]:
         if selector and selector not in policy.signals.asked(query):
             unreached.append(path_text(at))
     if unreached:
-        more = f" and {len(unreached) - _MOST_NAMED} more" if len(unreached) > _MOST_NAMED else ""
         yield Remark(
             at=("signals", "prometheus", "selector"),
-            message=f"$selector is missing from {', '.join(unreached[:_MOST_NAMED])}{more}: "
+            message=f"$selector is missing from {first_and_count(unreached, most=_MOST_NAMED)}: "
             "without it, a query counts the series of every cluster",
         )
 

@@ -16,6 +16,7 @@ from policies.model.fields import (
     Section,
 )
 from policies.model.scheduler_profiles import SchedulerProfile
+from policies.values.grouping import group_by
 from policies.values.resources import LabelSelector, Operator, Requirement
 
 _WITH_VALUES: Final = frozenset({"In", "NotIn"})
@@ -82,9 +83,7 @@ class Selector(Section):
 
     def warnings(self) -> Iterator[Remark]:
         """Warn about contradictory requirements on one label."""
-        by_key: dict[str, list[Requirement]] = {}
-        for requirement in self.compiled().requirements:
-            by_key.setdefault(requirement.key, []).append(requirement)
+        by_key = group_by(self.compiled().requirements, lambda requirement: requirement.key)
         for about_key in by_key.values():
             if _contradict(about_key):
                 words = " and ".join(map(str, about_key))

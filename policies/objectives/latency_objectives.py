@@ -9,6 +9,7 @@ from policies.model.objectives import LatencyObjective, parse_objective
 from policies.model.policy import Policy
 from policies.scope import kind_of, live_workload, workload_of
 from policies.values.cluster import Cluster, WorkloadRef, has_latency_annotation
+from policies.values.grouping import group_by
 from policies.values.index import ClusterIndex, bound_node
 from policies.values.indexer import index_by, summarise
 from policies.values.pods import LATENCY, Pod
@@ -203,10 +204,7 @@ def _workload_if_annotated(pod: Pod) -> str | None:
 
 
 def _members_by_kind(pods: Collection[Pod]) -> dict[str, _Members]:
-    by_kind: defaultdict[str, list[Pod]] = defaultdict(list)
-    for pod in pods:
-        by_kind[kind_of(pod)].append(pod)
-    return {kind: _Members(*_replicas(members)) for kind, members in by_kind.items()}
+    return {kind: _Members(*_replicas(members)) for kind, members in group_by(pods, kind_of).items()}
 
 
 def replicas_by_workload(cluster: Cluster) -> Mapping[str, tuple[Mapping[str, Pod], Pod]]:

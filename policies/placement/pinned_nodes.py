@@ -11,6 +11,7 @@ from policies.model.policy import Policy
 from policies.placement.immovable_pods import Gathering
 from policies.scope import workload_of
 from policies.values.cluster import Node
+from policies.values.indexer import set_or_remove
 from policies.values.node_sizes import count_accelerators
 from policies.values.pods import Pod
 
@@ -46,8 +47,8 @@ class PinnedNodes:
 
     def set_node(self, name: str, node: Node | None) -> None:
         """Record a new or changed node, or a deleted one if `node` is None."""
-        _set(self._zones, name, None if node is None else node.labels.get(ZONE))
-        _set(self._own_weight, name, None if node is None else self._weight_of(node))
+        set_or_remove(self._zones, name, None if node is None else node.labels.get(ZONE))
+        set_or_remove(self._own_weight, name, None if node is None else self._weight_of(node))
         self._weigh(name)
 
     def set_pod(self, uid: str, pod: Pod | None) -> None:
@@ -56,7 +57,7 @@ class PinnedNodes:
         new = None if pod is None else self._pin_of(pod)
         if old == new:
             return
-        _set(self._pins, uid, new)
+        set_or_remove(self._pins, uid, new)
         for pin, step in ((old, -1), (new, 1)):
             if pin is not None:
                 _set_within(self._pins_on, pin.node, uid, pin.weight if step > 0 else None)
@@ -91,18 +92,11 @@ class PinnedNodes:
     def _weigh(self, node: str) -> None:
         own = self._own_weight.get(node)
         pins = self._pins_on.get(node, {})
-        _set(self.weights, node, own + sum(pins.values()) if own is not None and (own or pins) else None)
-
-
-def _set[T](entries: dict[str, T], key: str, value: T | None) -> None:
-    if value is None:
-        entries.pop(key, None)
-    else:
-        entries[key] = value
+        set_or_remove(self.weights, node, own + sum(pins.values()) if own is not None and (own or pins) else None)
 
 
 def _set_within(tables: dict[str, dict[str, int]], outer: str, key: str, value: int | None) -> None:
     entries = tables.setdefault(outer, {})
-    _set(entries, key, value)
+    set_or_remove(entries, key, value)
     if not entries:
         del tables[outer]

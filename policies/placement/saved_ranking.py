@@ -1,6 +1,5 @@
 """Saves the history of use in a snapshot, and ranks a snapshot's nodes as the extender would have."""
 
-from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from statistics import fmean
 
@@ -16,6 +15,7 @@ from policies.buoyancy.saturation import Saturation
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.scope import service_of, workload_of
+from policies.values.grouping import grouped
 from policies.values.pods import Pod
 from policies.values.signals import Freshness, NodeStanding
 
@@ -65,10 +65,7 @@ def rank_snapshot(
 
 def _mean_use(pods: Iterable[Pod], use: Mapping[str, float]) -> dict[str, float]:
     """Return each workload's use per replica. A pod that is neither measured nor has a request is saved with 0."""
-    uses = defaultdict[str, list[float]](list)
-    for pod in pods:
-        if use.get(pod.uid):
-            uses[workload_of(pod)].append(use[pod.uid])
+    uses = grouped((workload_of(pod), use[pod.uid]) for pod in pods if use.get(pod.uid))
     return {workload: fmean(found) for workload, found in uses.items()}
 
 
@@ -80,9 +77,7 @@ def saved_replica_use(pods: Mapping[str, Pod], *, use: Use, deviations: Deviatio
 def _replica_use(
     pods: Mapping[str, Pod], use: Mapping[str, float], deviations: Mapping[str, tuple[float, ...]]
 ) -> ReplicaUse:
-    uses: dict[str, list[float]] = {}
-    for uid in use.keys() & pods.keys():
-        uses.setdefault(workload_of(pods[uid]), []).append(use[uid])
+    uses = grouped((workload_of(pods[uid]), use[uid]) for uid in use.keys() & pods.keys())
     known = deviations.keys() & use.keys() & pods.keys()
     # Another version may have sampled other moments.
     rows = {workload_of(pods[uid]): deviations[uid] for uid in known if len(deviations[uid]) == HISTORY_POINTS}

@@ -1,6 +1,5 @@
 """Finds the workloads that a plan leaves on fewer nodes or in fewer zones, and says so in their steps."""
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
@@ -12,6 +11,7 @@ from policies.eviction.forecast import forecast_of
 from policies.feasibility.occupancy import Codes, Occupancy
 from policies.feasibility.preferences import DECLARED_AIMS, nodes_that_could_help, replica_rows, with_room, zone_numbers
 from policies.values.cluster import WorkloadRef
+from policies.values.grouping import grouped
 from policies.values.lost_spread import LostSpread
 from policies.values.plans import PlanEntry
 from policies.values.pods import Pod
@@ -43,10 +43,7 @@ def settled_occupancy(context: EvictionContext) -> Occupancy:
 
 def find_spread_losses(entries: Iterable[PlanEntry], occupancy: Occupancy) -> Iterator[SpreadLoss]:
     """Yield the loss of each workload that has one. `occupancy` is the state before the plan."""
-    by_workload: dict[WorkloadRef, list[PlanEntry]] = defaultdict(list)
-    for entry in entries:
-        if entry.workload is not None:
-            by_workload[entry.workload].append(entry)
+    by_workload = grouped((entry.workload, entry) for entry in entries if entry.workload is not None)
     for workload, steps in by_workload.items():
         loss = _compare(workload, steps, occupancy)
         if loss is not None and loss.lost.is_loss:

@@ -95,6 +95,12 @@ def name_some(names: Sequence[str], *, most: int = 3) -> str:
     return " and ".join(filter(None, (", ".join(shown[:-1]), *shown[-1:])))
 
 
+def first_and_count(names: Sequence[object], *, most: int = 1) -> str:
+    """List the first names, and count the others: `a and 2 more`, or `a, b, c` with a larger `most`."""
+    shown = ", ".join(map(str, names[:most]))
+    return f"{shown} and {len(names) - most} more" if len(names) > most else shown
+
+
 def _format_amount(value: float) -> str:
     """Round to one decimal below 10, and to a whole number otherwise."""
     return format_number(round(value, 1 if abs(value) < _TWO_DIGITS else 0))

@@ -1,6 +1,5 @@
 """Lookups into one cluster snapshot and its eviction records: pods by workload, node and PVC; PDBs; records."""
 
-from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -8,6 +7,7 @@ from typing import Any, Final, cast
 
 from policies.values.cluster import PLATFORM_LABELS, Cluster, Node, Pdb, WorkloadRef, is_closed, why_unusable
 from policies.values.evictions import EvictionRecord
+from policies.values.grouping import group_by, grouped
 from policies.values.indexer import Changes, Indexer, as_indexer, derive, index_by, select, summarise
 from policies.values.pods import Pod, live_pods
 from policies.values.records import as_records, evicted_uid, replacement_uid
@@ -210,7 +210,7 @@ class ClusterIndex:
     @cached_property
     def unready_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
         """The live pods of each workload that are neither Ready nor terminating."""
-        return _grouped(select(self.cluster.pods, _is_unready), lambda pod: self.cluster.workload_of.get(pod.uid))
+        return group_by(select(self.cluster.pods, _is_unready), lambda pod: self.cluster.workload_of.get(pod.uid))
 
     @cached_property
     def pods_on(self) -> Mapping[str | None, tuple[Pod, ...]]:
@@ -250,13 +250,13 @@ class ClusterIndex:
         used = (
             (f"{pod.namespace}/{claim}", pod) for pod in select(self.cluster.pods, _has_claims) for claim in pod.claims
         )
-        return {claim: tuple(pod for _, pod in uses) for claim, uses in _grouped(used, lambda use: use[0]).items()}
+        return grouped(used)
 
     @cached_property
     def claims_owned_by(self) -> Mapping[str, tuple[Claim, ...]]:
         """The PVCs that each pod owns, by pod UID. They are deleted along with the pod."""
         owned = ((owner, claim) for claim in self.cluster.claims.values() for owner in claim.owners)
-        return {uid: tuple(claim for _, claim in pairs) for uid, pairs in _grouped(owned, lambda pair: pair[0]).items()}
+        return grouped(owned)
 
     @cached_property
     def unusable(self) -> Mapping[str, str]:
@@ -288,7 +288,7 @@ class ClusterIndex:
             if pdb.selector is not None
             for label in pdb.selector.needed() or (None,)
         )
-        return {key: tuple(pdb for _, pdb in pairs) for key, pairs in _grouped(needed, lambda pair: pair[0]).items()}
+        return grouped(needed)
 
     @property
     def hypothetical_records(self) -> int:
@@ -402,10 +402,3 @@ def _as_if_all_bound(pods: Collection[Pod]) -> tuple[Pod, ...]:
 def _as_if_bound(pod: Pod) -> Pod:
     """Return a nominated pod as if it were bound to its nominated node."""
     return pod if pod.node is not None or pod.nominated_node is None else replace(pod, node=pod.nominated_node)
-
-
-def _grouped[Item, Key: Hashable](items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, tuple[Item, ...]]:
-    groups: dict[Key, list[Item]] = defaultdict(list)
-    for item in items:
-        groups[key(item)].append(item)
-    return {name: tuple(members) for name, members in groups.items()}

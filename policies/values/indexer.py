@@ -54,7 +54,7 @@ class Indexer[Value](dict[str, Value]):
             return self
         updated = Indexer(self)
         for name, value in changes.items():
-            _store(updated, name, value)
+            set_or_remove(updated, name, value)
         for key, index in [*self._indexes.items()]:
             updated._indexes[key] = _Index(_regroup(index.groups, key, self, changes), index.summaries)
         before = {name: self.get(name) for name in changes}
@@ -188,7 +188,7 @@ def _regroup[Value](
             if found is not None:
                 if found not in changed:
                     changed[found] = dict(groups.get(found, {}))
-                _store(changed[found], name, value if found == new else None)
+                set_or_remove(changed[found], name, value if found == new else None)
     if not changed:
         return groups
     regrouped = {**groups, **changed}
@@ -197,7 +197,8 @@ def _regroup[Value](
     return regrouped
 
 
-def _store[Value](objects: dict[str, Value], name: str, value: Value | None) -> None:
+def set_or_remove[Value](objects: dict[str, Value], name: str, value: Value | None) -> None:
+    """Store a value under a name, or remove the name if the value is None."""
     if value is None:
         objects.pop(name, None)
     else:

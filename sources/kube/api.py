@@ -24,6 +24,8 @@ from typing import Any, Final, Protocol
 
 from sources.runtime import Clock, SystemClock
 
+MERGE_PATCH: Final = "application/merge-patch+json"
+
 _DATE_RESOLUTION: Final = 1.0  # the header's resolution
 _DRIFT: Final = 0.0005  # how fast bounds widen with age, in seconds per second: ten times what real clocks drift
 

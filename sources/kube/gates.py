@@ -8,13 +8,12 @@ from typing import Any, Final
 from policies.values.pods import Pod
 from policies.values.steering import GATE, PROBE_EVENT
 from sources.kube import listing
-from sources.kube.api import ApiError, Conflict, KubeApi, NotFound
+from sources.kube.api import MERGE_PATCH, ApiError, Conflict, KubeApi, NotFound
 from sources.kube.decode.fields import decode_checked
 from sources.kube.decode.pods import decode_pod
 
 _CALL_SECONDS: Final = 2.0
 _ATTEMPTS: Final = 3
-_MERGE: Final = "application/merge-patch+json"
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +82,7 @@ def may_lift_gates(api: KubeApi, namespace: str, *, timeout: float) -> bool:
     """Return whether this account may patch a namespace's pods now, by a dry run on one that does not exist."""
     path = f"/api/v1/namespaces/{namespace}/pods/{PROBE_EVENT}"
     try:
-        api.request("PATCH", path, query={"dryRun": "All"}, body={}, content_type=_MERGE, timeout=timeout)
+        api.request("PATCH", path, query={"dryRun": "All"}, body={}, content_type=MERGE_PATCH, timeout=timeout)
     except ApiError as error:
         return isinstance(error, NotFound)
     return True
@@ -101,6 +100,6 @@ def _patch(api: KubeApi, unbound: UnboundPod, subresource: str = "", **fields: o
         "PATCH",
         f"/api/v1/namespaces/{unbound.pod.namespace}/pods/{unbound.pod.name}{subresource}",
         body={"metadata": {"resourceVersion": unbound.resource_version}, **fields},
-        content_type=_MERGE,
+        content_type=MERGE_PATCH,
         timeout=_CALL_SECONDS,
     ).body

@@ -13,18 +13,16 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final, Literal, Protocol
 
-from sources.kube.api import ApiError, ApiResponse, KubeApi, NotFound, ServerError, Unanswered
+from sources.kube.api import MERGE_PATCH, ApiError, ApiResponse, KubeApi, NotFound, ServerError, Unanswered
 from sources.kube.decode.fields import rfc3339
-from sources.kube.leases import REPLICA_PREFIX, RESERVATIONS, SCHEDULERS, STEERING_PREFIX, leases_path
+from sources.kube.leases import PLAN, REPLICA_PREFIX, RESERVATIONS, SCHEDULERS, STEERING_PREFIX, leases_path
 from sources.runtime import Clock
 
 RENEW_EVERY: Final = 2.0
 _IDLE_EVERY: Final = 4.0
 _RETRY_AFTER: Final = 0.5  # while a retry can still keep the Lease alive
-_PLAN: Final = "bayplan.dev/plan"
 # A replica whose Lease has not changed for this long counts as dead.
 LIVES_FOR: Final = 6.0
-_MERGE: Final = "application/merge-patch+json"
 _LOOK_EVERY: Final = 0.02
 
 
@@ -79,7 +77,7 @@ class ReplicaLease:
     def idle(self) -> bool:
         """Whether the Lease says that this replica serves, and that no move or plan depends on it."""
         said = self._written
-        return bool(said.get(SCHEDULERS)) and not (self.trouble or said.get(_PLAN) or said.get(RESERVATIONS))
+        return bool(said.get(SCHEDULERS)) and not (self.trouble or said.get(PLAN) or said.get(RESERVATIONS))
 
     @property
     def due_in(self) -> float:
@@ -156,7 +154,7 @@ class ReplicaLease:
     def _write(self, spec: dict[str, Any], words: Mapping[str, str | None]) -> ApiResponse:
         body = {"metadata": {"annotations": words}, "spec": spec}
         try:
-            return self._api.request("PATCH", self._path(named=True), body=body, content_type=_MERGE, timeout=2.0)
+            return self._api.request("PATCH", self._path(named=True), body=body, content_type=MERGE_PATCH, timeout=2.0)
         except NotFound:
             return self._api.request("POST", self._path(named=False), body=self._new(spec, words), timeout=2.0)
 

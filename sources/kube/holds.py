@@ -5,13 +5,12 @@ from typing import Any, Final
 
 from policies.values.drains import HOLDS, Drainer, EvictionHold, HoldPhase, PassCause, Stake
 from policies.values.messages import WaitCause, cause_of, decode_message
-from sources.kube.api import KubeApi, NotFound
+from sources.kube.api import MERGE_PATCH, KubeApi, NotFound
 from sources.kube.custom_resources import API_VERSION, custom_path, decode_enum, decode_ref, encode_ref
 from sources.kube.decode.fields import decode_checked
 from sources.kube.listing import WatchedKind, by_name
 from sources.kube.rollbacks import decode_rollback, encode_rollback
 
-_MERGE: Final = "application/merge-patch+json"
 _SECONDS: Final = 5.0
 _STAKE: Final = "bayplan.dev/at-stake"
 """On an EvictionHold: whether it prevents downtime (`gap`) or a hanging drain (`hang`).
@@ -151,7 +150,7 @@ class HoldStore:
         """Store that the caller has asked again, whatever else has changed."""
         found = {"stranded": hold.stranded, "gracePeriodSeconds": hold.grace_seconds}
         spec = {"retriedAt": hold.retried_at} | {key: value for key, value in found.items() if value}
-        return self._send("PATCH", hold.pod_uid, body={"spec": spec}, content_type=_MERGE)
+        return self._send("PATCH", hold.pod_uid, body={"spec": spec}, content_type=MERGE_PATCH)
 
     def update(self, hold: EvictionHold) -> EvictionHold:
         """Store a hold's status. `Conflict` means that the hold has changed since it was read."""
@@ -165,7 +164,7 @@ class HoldStore:
     def _patch(self, read: EvictionHold, new: EvictionHold, changes: Mapping[str, Any]) -> EvictionHold:
         stake = _encode_stake(new) if read.stake or new.stake else {}
         body = {"metadata": {"resourceVersion": read.resource_version, **stake}, **changes}
-        return self._send("PATCH", read.pod_uid, body=body, content_type=_MERGE)
+        return self._send("PATCH", read.pod_uid, body=body, content_type=MERGE_PATCH)
 
     def _send(self, method: str, name: str | None, **how: Any) -> EvictionHold:  # noqa: ANN401  # those of `request`
         response = self._api.request(method, holds_path(self._namespace, name), timeout=_SECONDS, **how)

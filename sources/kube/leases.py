@@ -23,6 +23,12 @@ _ENFORCE: Final = "bayplan.dev/enforce"
 """On a replica's Lease: the list `enforce` that it has read."""
 RESERVATIONS: Final = "bayplan.dev/reservations"
 """On an extender's Lease: the moves whose destinations it has reserved."""
+PLAN: Final = "bayplan.dev/plan"
+"""On an extender's Lease: the UID and revision of the plan that it follows."""
+DROPPED: Final = "bayplan.dev/plan-dropped"
+"""On an extender's Lease: the last plan that it dropped, because the PlanSlot was not renewed."""
+LEFT_OUT: Final = "bayplan.dev/plan-left-out"
+"""On an extender's Lease: a planned node that kube-scheduler did not offer."""
 _READ_SECONDS: Final = 2.0
 
 

@@ -11,6 +11,7 @@ from typing import Any, Final
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.values.grouping import group_by
 from policies.values.pods import Pod
 from policies.values.resources import parse_quantity
 from policies.values.signals import Floats
@@ -116,9 +117,7 @@ class PodSamples:
 
     def _narrow_requests(self, names: Collection[str]) -> list[str]:
         """Return the pods and namespaces to ask for; none if a list of all costs less."""
-        by_namespace = defaultdict[str, list[str]](list)
-        for name in sorted(names):
-            by_namespace[name.partition("/")[0]].append(name)
+        by_namespace = group_by(sorted(names), lambda name: name.partition("/")[0])
         requests: list[str] = []
         for namespace, pods in by_namespace.items():
             requests += pods if (len(pods) - 1) * _REQUEST_COSTS < self._sizes[namespace] else [namespace]

@@ -27,6 +27,7 @@ from policies.model.policy import Policy
 from policies.model.signals import DEFAULT_RATE_WINDOW
 from policies.model.workload_names import measured_name_of_pod
 from policies.values.cluster import Node
+from policies.values.formatting import first_and_count
 from policies.values.messages import RemarkCause, with_cause
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
@@ -41,7 +42,7 @@ from sources.signals.objectives.latency_readings import (
     rows_of,
     with_readings,
 )
-from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog, first_and_count
+from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog
 from sources.signals.sample_log import SampleLog, evaluation_times, is_clock_set_back, timed_grid
 
 _LOG: Final = logging.getLogger(__name__)

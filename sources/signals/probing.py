@@ -20,6 +20,8 @@ from policies.model.workload_names import measured_name
 from policies.objectives.evaluation import slo_matcher
 from policies.scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series, workload_of
 from policies.values.cluster import Node
+from policies.values.formatting import first_and_count
+from policies.values.grouping import grouped
 from policies.values.messages import RemarkCause, prefixed, with_cause
 from policies.values.pods import Phase, Pod
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
@@ -38,7 +40,7 @@ from sources.signals.prometheus.reader import QuerySource, clock_skew
 from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.prometheus.scrape_intervals import RESOLUTION, ScrapeIntervals
 from sources.signals.queries import ThreadedQueryRunner
-from sources.signals.reader import Inventory, SignalReader, first_and_count
+from sources.signals.reader import Inventory, SignalReader
 
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet
 NO_NODE_PRESSURE: Final = "kubelets without PSI report no pressure, so Bayplan judges their nodes by use"
@@ -199,9 +201,7 @@ class Report:
 
 def _grouped(findings: Iterable[tuple[str, str]]) -> list[str]:
     """Merge identical messages, prefixing each with the names of the queries that it applies to."""
-    names: dict[str, list[str]] = {}
-    for name, message in findings:
-        names.setdefault(message, []).append(name)
+    names = grouped((message, name) for name, message in findings)
     return [prefixed(", ".join(query_names), message) for message, query_names in names.items()]
 
 

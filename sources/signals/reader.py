@@ -2,7 +2,7 @@
 
 import logging
 import threading
-from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final, Protocol, runtime_checkable
 
@@ -10,6 +10,8 @@ import numpy as np
 
 from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.values.cluster import Node
+from policies.values.formatting import first_and_count
+from policies.values.grouping import grouped
 from policies.values.messages import RemarkCause, cause_of, with_cause
 from policies.values.pods import Pod
 from policies.values.signals import Freshness, Grid, SignalHistory, Traces, Undecided, UseHistory
@@ -170,10 +172,7 @@ class QueryErrorLog:
             before = dict(self._words)
             kept = before | {name: words for name, words in found.items() if words is not None}
             self._words = {name: words for name, words in kept.items() if found.get(name, words) is not None}
-        changed: dict[str, list[str]] = {}
-        for name, words in found.items():
-            if words != before.get(name):
-                changed.setdefault(words or "", []).append(name)
+        changed = grouped((words or "", name) for name, words in found.items() if words != before.get(name))
         for words, names in changed.items():
             level = logging.INFO if not words else logging.DEBUG if said else logging.WARNING
             LOG.log(level, "signal %s: %s", first_and_count(names), words or "usable again")
@@ -199,8 +198,3 @@ def pod_use_failure(use: Grid, failures: Mapping[str, str], resource: str) -> st
     if ((use.states == Freshness.STALE) & np.isfinite(use.ages)).any():
         return "the samples are stale"
     return "the samples are not numbers" if (use.states == Freshness.NAN).any() else None
-
-
-def first_and_count(names: Sequence[str]) -> str:
-    """Return the first of several names, and how many more there are."""
-    return names[0] if len(names) == 1 else f"{names[0]} and {len(names) - 1} more"

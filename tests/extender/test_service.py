@@ -11,14 +11,13 @@ import yaml
 from flask.testing import FlaskClient
 
 from extender.http.admin import create_admin_app
-from extender.plans.active_plan import DROPPED, PLAN
 from extender.scores.polling import SignalSourceConfig, Sources
 from extender.service import ExtenderDependencies, ExtenderService
 from policies.values.plans import PlanSlot
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import encode_plan, encode_record, encode_slot
-from sources.kube.leases import RESERVATIONS, SCHEDULERS
+from sources.kube.leases import DROPPED, PLAN, RESERVATIONS, SCHEDULERS
 from sources.policy_file import PolicyFile
 from sources.signals.prober import NOT_YET
 from sources.signals.probing import Report

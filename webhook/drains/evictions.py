@@ -17,13 +17,14 @@ from policies.values.other_namespaces import confined_to
 from sources.kube.api import ApiError
 from sources.kube.decode.fields import MalformedObject
 from sources.kube.holds import HoldStore
+from sources.runtime import Task
 from webhook.drains.budget import OwnBudget
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes
 from webhook.drains.room import RivalFinder
 from webhook.drains.stranded import StrandedFinder
 from webhook.drains.surroundings import ReadNeeded, Replica, WatchedSurroundings
-from webhook.reviewer import Response, ReviewerDependencies, Task
+from webhook.reviewer import Response, ReviewerDependencies
 
 _LOG: Final = logging.getLogger("webhook.evictions")
 _KUBECTL_RETRIES_AFTER: Final = 5  # seconds; its own pace

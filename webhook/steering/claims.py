@@ -12,7 +12,7 @@ from typing import Any, Final
 import msgspec
 
 from policies.eviction.reservations import Reservation
-from sources.kube.api import Conflict, KubeApi, NotFound, TimedOut
+from sources.kube.api import MERGE_PATCH, Conflict, KubeApi, NotFound, TimedOut
 from sources.kube.leases import leases_path
 from sources.runtime import Clock
 
@@ -106,7 +106,7 @@ class Claims:
         if (left := until - self._clock.monotonic()) <= 0:
             raise TimedOut(f"no time was left to write the Lease {LEASE}")
         body = metadata and {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata}
-        kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
+        kind = MERGE_PATCH if method == "PATCH" else "application/json"
         path = leases_path(self._namespace, name)
         return self._api.request(method, path, body=body, content_type=kind, timeout=left).body
 

@@ -19,7 +19,8 @@ from sources.kube.decode.pods import controller_of
 from sources.kube.gates import may_lift_gates
 from sources.kube.heartbeats import Replica, ReplicaLease
 from sources.kube.preferred_terms import steered_fields, with_avoidance
-from webhook.reviewer import Response, ReviewerDependencies, Task
+from sources.runtime import Task
+from webhook.reviewer import Response, ReviewerDependencies
 from webhook.steering.claims import Claims
 from webhook.steering.gates import GateController
 from webhook.steering.moves import OpenMoves

@@ -13,7 +13,7 @@ from bayplan.helm import VALUES_FILE
 from bayplan.installation.reader import InstallationReader
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
-from sources.signals.reader import first_and_count
+from policies.values.formatting import first_and_count
 
 _HOLD: Final = f"let Bayplan protect drains, and keep the autoscaler's default settings: {INSTALL}"
 _KEEP: Final = "no action needed: keep its default settings"

@@ -15,9 +15,9 @@ from bayplan.installation.reader import DESCHEDULER, REAPPLY, RUN_AS_LOOP, Insta
 from policies.consolidation.local_data import nodes_with_data, why_data_is_not_located
 from policies.consolidation.nodes import is_control_plane
 from policies.values.cluster import CLAIMS, CLOSED_TAINT, VOLUMES, Node, is_closed
+from policies.values.formatting import first_and_count
 from policies.values.handover import NODE_POOL, OpenCause, closed_until, is_being_removed, rests_until
 from policies.values.pods import DO_NOT_DISRUPT, OPENED_BECAUSE, SCALE_DOWN_DISABLED
-from sources.signals.reader import first_and_count
 
 _NAME: Final = "bayplan-consolidation"
 _INSTALL: Final = write_value("consolidation.enabled", "true")

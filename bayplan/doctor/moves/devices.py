@@ -1,6 +1,5 @@
 """Checks that the DRA devices of pods can be counted, if the policy plans for them."""
 
-from collections import defaultdict
 from collections.abc import Iterator
 
 from bayplan.findings import Finding, note, warning
@@ -10,6 +9,7 @@ from policies.eviction.checks.storage import why_devices_uncounted
 from policies.scope import PodScope
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import format_count
+from policies.values.grouping import grouped
 from policies.values.pods import live_pods
 from sources.kube.listing import DEVICE_KINDS
 
@@ -29,10 +29,7 @@ def check_devices(installation: InstallationReader) -> Iterator[Finding]:
             f"the descheduler may not read {', '.join(missing)}, so it cannot count DRA devices",
             REAPPLY,
         )
-    by_reason: dict[str, list[str]] = defaultdict(list)
-    for pod in pods:
-        if why := why_devices_uncounted(pod, policy):
-            by_reason[why].append(str(pod))
+    by_reason = grouped((why, str(pod)) for pod in pods if (why := why_devices_uncounted(pod, policy)))
     for why, names in sorted(by_reason.items(), key=lambda pair: -len(pair[1]))[:_MOST_REASONS]:
         yield note(
             f"plans leave out {format_count(len(names), 'pod')}, such as {min(names)}: {why}",

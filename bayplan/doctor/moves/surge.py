@@ -8,11 +8,11 @@ from bayplan.helm import VALUES_FILE, write_value
 from bayplan.installation.permissions import NeededRight, is_allowed, surge_namespaces, why_unrestricted
 from bayplan.installation.reader import DESCHEDULER, REAPPLY, InstallationReader
 from descheduler.reporting import reporter
+from policies.values.formatting import first_and_count
 from policies.values.messages import PatchCause, cause_of, decode_message, patch_failure_in
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
 from sources.kube.surge.admission_policy import ADMISSION_POLICY, CILIUM_PATH, REACH
-from sources.signals.reader import first_and_count
 
 _EXEMPT: Final = "exempt the descheduler from the admission rule that is named"
 _LISTED: Final = (

@@ -32,6 +32,7 @@ from bayplan.powers import eviction_namespaces
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
+from policies.values.grouping import grouped
 from policies.values.steering import CONFIGURATION
 from sources.kube.api import Forbidden
 from sources.kube.leases import PAUSE
@@ -238,9 +239,7 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
 
 def _merged(rights: Sequence[NeededRight]) -> list[NeededRight]:
     """Group permissions for display: first the verbs of each resource, then resources with the same verbs."""
-    verbs: dict[NeededRight, list[str]] = {}
-    for right in rights:
-        verbs.setdefault(replace(right, verb=""), []).append(right.verb)
+    verbs = grouped((replace(right, verb=""), right.verb) for right in rights)
     resources: dict[NeededRight, list[str]] = {}
     for right, its_verbs in verbs.items():
         resources.setdefault(replace(right, verb=",".join(its_verbs), resource=""), []).append(right.resource)

@@ -11,9 +11,9 @@ from bayplan.installation.enrolment import MUTATING_POLICIES, is_installed
 from bayplan.installation.reader import EXTENDER, InstallationReader
 from policies.scope import excluded_namespaces, opted_in_namespaces, opts_out
 from policies.values.enrolment import ENROLLED_KINDS, NONE_LISTED, SECOND_SCHEDULER, Enrolment
+from policies.values.formatting import first_and_count
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from sources.kube.enrolment import read_enrolment, scheduler_is_live
-from sources.signals.reader import first_and_count
 
 _INSTALL: Final = write_value("enrolment.enabled", "true")
 

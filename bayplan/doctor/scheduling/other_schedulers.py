@@ -11,8 +11,7 @@ from bayplan.installation.reader import SCHEDULER, InstallationReader
 from policies.scope import PodScope, opted_in_namespaces, opts_out
 from policies.values.cluster import PODS
 from policies.values.enrolment import ENROLL, ENROLLED_KINDS
-from policies.values.formatting import format_count
-from sources.signals.reader import first_and_count
+from policies.values.formatting import first_and_count, format_count
 
 _NO_ROOM: Final = "OutOf"  # the kubelet appends the resource: OutOfcpu, OutOfpods, OutOfnvidia.com/gpu
 _ONE_SCHEDULER: Final = (

@@ -22,11 +22,11 @@ from policies.rules.registry import typical_candidate
 from policies.scope import PodScope, next_scheduler, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Refusal
+from policies.values.formatting import first_and_count
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from policies.values.recent_cpu import RecentCpu
 from policies.values.surges import SURGE
 from sources.kube.workloads import ScaleReader
-from sources.signals.reader import first_and_count
 
 _TRIED_WITHIN: Final = 60.0
 _REASONS_SHOWN: Final = 5

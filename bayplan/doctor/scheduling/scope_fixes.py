@@ -13,9 +13,9 @@ from bayplan.installation import scheduler_config
 from bayplan.installation.reader import InstallationReader
 from policies.scope import PodScope, next_scheduler, opted_in_namespaces, opts_out
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
+from policies.values.formatting import first_and_count
 from policies.values.pods import Pod
 from sources.kube.api import ApiError
-from sources.signals.reader import first_and_count
 
 _NAMES: Final = "policy.scope.schedulerNames"
 

@@ -10,8 +10,8 @@ from typing import Final
 
 from bayplan.findings import Finding, error, warning
 from bayplan.installation.reader import REAPPLY, InstallationReader, Raw
+from policies.values.formatting import first_and_count
 from sources.kube.custom_resources import API_VERSION
-from sources.signals.reader import first_and_count
 
 OUTLINES: Final = Path(__file__).with_name("crds.json")
 VERSION: Final = API_VERSION.partition("/")[2]

@@ -16,7 +16,7 @@ from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_prometheus
 from policies.scope import left_out_nodes
 from policies.values.cluster import NODES, PODS
-from policies.values.formatting import printable
+from policies.values.formatting import first_and_count, printable
 from policies.values.messages import RemarkCause, cause_of
 from sources.kube.decode.fields import unix_seconds
 from sources.kube.listing import list_raw
@@ -24,7 +24,7 @@ from sources.prometheus.responses import QueryError
 from sources.signals import queries
 from sources.signals.probing import NO_NODE_PRESSURE, Report
 from sources.signals.prometheus.reader import QuerySource
-from sources.signals.reader import Inventory, first_and_count
+from sources.signals.reader import Inventory
 
 _MAX_OFFSET: Final = 10.0
 _CLOCK: Final = "the clock of Prometheus"

@@ -11,10 +11,10 @@ from bayplan.helm import VALUES_FILE
 from bayplan.installation.reader import FOLLOW_POLICY, REAPPLY, WEBHOOK, InstallationReader, Raw
 from policies.scope import protected_namespaces
 from policies.values.drains import PROBE_POD
+from policies.values.formatting import first_and_count
 from policies.values.messages import IdleCause, cause_of, decode_message
 from sources.kube.api import NotFound, StatusError, may_evict
 from sources.kube.decode.fields import label_selector
-from sources.signals.reader import first_and_count
 
 _NAME: Final = "evictions.bayplan.dev"
 _NAMESPACES_TRIED: Final = 20  # arbitrary; each costs a request

@@ -11,11 +11,11 @@ from bayplan.installation.permissions import why_unrestricted
 from bayplan.installation.reader import DESCHEDULER, REAPPLY, RUN_AS_LOOP, WEBHOOK, InstallationReader
 from policies.drains.deadlines import deadline_of
 from policies.values.drains import HOLDS, HoldPhase
+from policies.values.formatting import first_and_count
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import API_VERSION
 from sources.kube.holds import decode_hold
 from sources.kube.surge.admission_policy import ADMISSION_POLICY, ADMISSION_POLICY_PATH, is_extended
-from sources.signals.reader import first_and_count
 
 CONFIGURATION_PATH: Final = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/bayplan-drains"
 INSTALL: Final = write_value("drains.enabled", "true")

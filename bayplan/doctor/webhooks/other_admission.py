@@ -8,13 +8,13 @@ from bayplan.doctor.webhooks.steering import CONFIGURATIONS, is_called_for_pods,
 from bayplan.findings import Finding, note, warning
 from bayplan.installation.reader import InstallationReader, Raw
 from policies.values.enrolment import ENROLL
+from policies.values.formatting import first_and_count
 from policies.values.pods import Pod, live_pods
 from policies.values.steering import CONFIGURATION, MOVED_BECAUSE, REPLACES, STEERED_TO, Preference
 from policies.values.workload_kinds import traits_of
 from sources.kube.api import Conflict, Forbidden, ServerError, StatusError, TooManyRequests, may
 from sources.kube.listing import list_raw
 from sources.kube.preferred_terms import steered_fields, without_preference
-from sources.signals.reader import first_and_count
 
 _NO_RIGHT: Final = "you may not"
 _MOST_SAMPLES: Final = 3  # workloads of a namespace that are tried until admission accepts one

@@ -12,11 +12,11 @@ from policies.eviction.reservations import LandedOn, landed_on
 from policies.scope import PodScope, next_scheduler, opts_out, was_enrolled
 from policies.values.cluster import NODES, PODS
 from policies.values.enrolment import SECOND_SCHEDULER
+from policies.values.formatting import first_and_count
 from policies.values.pods import live_pods
 from policies.values.steering import GATE, ROLLS_BACK, STEERED_TO
 from policies.values.workload_kinds import traits_of
 from sources.kube.gates import list_gated
-from sources.signals.reader import first_and_count
 
 _LIFTED_WITHIN: Final = 30.0  # seconds; two cycles of the descheduler, which lifts what the webhook forgot
 _LAST_MOVES: Final = 20  # so that the warning ends some time after a fix

@@ -23,12 +23,12 @@ from bayplan.installation.reader import (
 )
 from policies.eviction.checks.cluster import find_lagging_replica
 from policies.values.controls import Controls
+from policies.values.formatting import first_and_count
 from policies.values.steering import CONFIGURATION, PROBE_ANSWERED, PROBE_EVENT
 from sources.kube.api import Forbidden
 from sources.kube.decode.fields import label_selector
 from sources.kube.enrolment import PROBED_NAMESPACES, labels_after_admission
 from sources.kube.leases import STEERING_PREFIX, read_controls
-from sources.signals.reader import first_and_count
 
 _NAME: Final = "bayplan-steering"
 _ENTRY: Final = "pods.bayplan.dev"

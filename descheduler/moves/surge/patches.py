@@ -32,13 +32,12 @@ from policies.values.pods import DO_NOT_DISRUPT, Pod
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
 from sources.kube import listing
-from sources.kube.api import KubeApi, NotFound
+from sources.kube.api import MERGE_PATCH, KubeApi, NotFound
 from sources.kube.decode.fields import rfc3339
 
 RawPod = Mapping[str, Any]
 Reference = Mapping[str, Any]
 ATTEMPTS: Final = 3  # after conflicts: a kubelet writes a pod's status now and then
-_MERGE: Final = "application/merge-patch+json"
 
 
 def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
@@ -146,7 +145,7 @@ def cheapen(api: KubeApi, pod: Pod) -> None:
         ApiError: the patch failed or got no response.
     """
     body = {"metadata": {"uid": pod.uid, "annotations": {DELETION_COST: str(LOWEST_COST)}}}
-    api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
+    api.request("PATCH", pod_path(pod), body=body, content_type=MERGE_PATCH, timeout=CALL_SECONDS)
 
 
 def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
@@ -181,6 +180,6 @@ def _patch(api: KubeApi, raw: RawPod, changes: Mapping[str, Any], *, dry_run: bo
         f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}",
         query={"dryRun": "All"} if dry_run else None,
         body={"metadata": {**conditions, **changes}},
-        content_type=_MERGE,
+        content_type=MERGE_PATCH,
         timeout=CALL_SECONDS,
     ).date

@@ -11,7 +11,7 @@ from policies.values.cluster import Cluster
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from sources.kube import api
-from sources.kube.api import KubeApi
+from sources.kube.api import MERGE_PATCH, KubeApi
 
 _LOG: Final = logging.getLogger("descheduler.planning.nominating")
 _CALL_SECONDS: Final = 2.0
@@ -54,7 +54,7 @@ class Nominator:
                 "PATCH",
                 f"{pod_path(pod)}/status",
                 body=body,
-                content_type="application/merge-patch+json",
+                content_type=MERGE_PATCH,
                 timeout=_CALL_SECONDS,
             )
         except api.ApiError as error:

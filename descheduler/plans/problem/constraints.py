@@ -15,7 +15,7 @@ from typing import Final, NamedTuple
 import numpy as np
 
 from descheduler.plans.problem.eviction_budgets import OutrightBudgets, without_members
-from descheduler.plans.problem.items import ProblemLayout, ResourceDemand, grouped
+from descheduler.plans.problem.items import ProblemLayout, ResourceDemand
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
 from policies.eviction.checks import history, max_in_flight
 from policies.eviction.checks.checkpoints import evictions_left, moves_as_job, moves_with_siblings
@@ -28,6 +28,7 @@ from policies.feasibility.occupancy import Mask, Occupancy, PodIndex, term_match
 from policies.feasibility.pod_filters import ANTI_AFFINITY, CSI_DRIVERS, VOLUMES, eligible_nodes
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate
+from policies.values.grouping import grouped
 from policies.values.plans import RULE
 from policies.values.pods import HostPort, Pod, PodTerm, SpreadConstraint
 from policies.values.workload_kinds import traits_of

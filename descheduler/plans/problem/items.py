@@ -6,7 +6,7 @@ solver a constraint.
 
 import itertools
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final, NamedTuple
@@ -23,6 +23,7 @@ from policies.plans.node_bound_pods import granted
 from policies.plans.trimming import GangNeed, gang_needs
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
+from policies.values.grouping import grouped
 from policies.values.index import ClusterIndex
 from policies.values.indexer import as_indexer, changed_keys
 from policies.values.pods import Pod
@@ -171,14 +172,6 @@ def incomplete_gangs(layout: ProblemLayout) -> Mapping[str, Refusal]:
 
 def _needs(layout: ProblemLayout) -> tuple[GangNeed, ...]:
     return gang_needs((pod for pod in layout.pods if pod.node is None), layout.cluster)
-
-
-def grouped[Key: Hashable](pairs: Iterable[tuple[Key, int]]) -> Mapping[Key, tuple[int, ...]]:
-    """Group the numbers by key, keeping the keys in order of first appearance."""
-    groups: dict[Key, list[int]] = {}
-    for key, number in pairs:
-        groups.setdefault(key, []).append(number)
-    return {key: tuple(numbers) for key, numbers in groups.items()}
 
 
 class ResourceRow(NamedTuple):

@@ -8,7 +8,6 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from descheduler.plans.problem.items import grouped
 from descheduler.plans.problem.partition import NOT_PLACED, PodPartition
 from descheduler.solver.problem import Problem
 from policies.eviction.checks.order import WorkloadOnNode
@@ -18,6 +17,7 @@ from policies.plans.node_bound_pods import granted, room_at_kubelet, tie_of, tie
 from policies.plans.unreserved import left_out_of_turn
 from policies.values.cluster import why_unusable
 from policies.values.evictions import Refusal
+from policies.values.grouping import grouped
 from policies.values.pods import Pod
 from policies.values.resources import total
 

@@ -13,11 +13,12 @@ from typing import Final
 import numpy as np
 
 from descheduler.plans.measurements import LoadMeasurements
-from descheduler.plans.problem.items import ProblemLayout, grouped
+from descheduler.plans.problem.items import ProblemLayout
 from descheduler.solver.problem import PodAntiAffinity, Problem
 from descheduler.solver.solution import Assignment
 from policies.buoyancy.headroom import spare_load
 from policies.scope import service_of
+from policies.values.grouping import grouped
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import Floats

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from descheduler.plans.problem.builder import BuiltProblem
-from descheduler.plans.problem.items import grouped
 from descheduler.solver import solution
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
@@ -21,6 +20,7 @@ from policies.plans.reservations import PlanKinds, PodKind, kind_of
 from policies.plans.spread_losses import noting_spread_losses
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
+from policies.values.grouping import grouped
 from policies.values.plans import Headcount, Plan, PlanAction, PlanEntry, Quota
 from policies.values.pods import Pod
 from policies.values.resources import devices_in

@@ -47,6 +47,7 @@ from policies.plans.lifecycle import SolvedStates
 from policies.plans.node_bound_pods import tie_of
 from policies.values.cluster import NODES, PODS, Cluster
 from policies.values.evictions import Refusal
+from policies.values.formatting import first_and_count
 from policies.values.plans import RULE, Plan
 from sources.kube import api
 from sources.runtime import Clock
@@ -278,8 +279,7 @@ class PendingExplanation:
             return "not blocked by a limit, floor or budget: there is too little room, or immovable pods occupy it"
         counts = (("move", self.moves), ("eviction", self.evictions))
         steps = " and ".join(f"{count} {name}{'s' if count > 1 else ''}" for name, count in counts if count)
-        more = len(self.pods) - _NAMED
-        names = ", ".join(self.pods[:_NAMED]) + (f" and {more} more" if more > 0 else "")
+        names = first_and_count(self.pods, most=_NAMED)
         return f"{steps} would place {names}, but {'; and '.join(map(str, self.barriers))}"
 
     @property

@@ -22,6 +22,7 @@ from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope
+from policies.values.formatting import first_and_count
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.surges import FAILURES, NOT_STARTING, Surge
@@ -263,12 +264,11 @@ def _stop_of(namespace: str, failure_scope: FailureScope, context: EvictionConte
 
 
 def _refusal(failed: Sequence[WorkloadRef], context: EvictionContext, *, namespace: str = "") -> Refusal:
-    names = ", ".join(map(str, failed[:_NAMED]))
+    names = first_and_count(failed, most=_NAMED)
     most = context.policy.eviction.max_failed_workloads
-    more = f" and {len(failed) - _NAMED} more" if len(failed) > _NAMED else ""
     who = f"namespace {namespace} is" if namespace else "all namespaces are"
     message = (
-        f"replacements did not start in {names}{more} (eviction.maxFailedWorkloads is {most}); "
+        f"replacements did not start in {names} (eviction.maxFailedWorkloads is {most}); "
         f"{who} waiting for new pods to become Ready"
     )
     return Refusal(PODS_NOT_STARTING, message, Scope.NAMESPACE if namespace else Scope.CLUSTER)

@@ -4,7 +4,7 @@ One namespace can neither begin a stop of the others nor keep it up, whatever it
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
@@ -13,6 +13,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.slow_starts import wait_for_new_pod
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate
+from policies.values.grouping import group_by
 from policies.values.pods import Pod
 from policies.values.workload_kinds import KINDS, Replicas
 
@@ -53,7 +54,7 @@ def find_outages(failed_at: Mapping[WorkloadRef, float], context: EvictionContex
     new = _new_pods(context, besides=failed_at)
     stopped: dict[str, Sequence[WorkloadRef]] = {}
     # If other pods have started since a failure, it is specific to its workload. Only later failures count.
-    for namespace, own in _by_namespace(failed).items():
+    for namespace, own in group_by(failed, lambda ref: ref.namespace).items():
         if len(own) > most:
             started, stuck = new.count_since(failed_at[own[most]] + timeout)
             if started[namespace] <= stuck[namespace]:
@@ -78,13 +79,6 @@ def _shared_since(
     if stuck.total() - stuck[first] > started.total() - started[first]:  # no need to try a move there
         return began
     return next((min(began, failed_at[ref]) for ref in failed if ref.namespace != first), None)
-
-
-def _by_namespace(refs: Iterable[WorkloadRef]) -> dict[str, list[WorkloadRef]]:
-    grouped: dict[str, list[WorkloadRef]] = {}
-    for ref in refs:
-        grouped.setdefault(ref.namespace, []).append(ref)
-    return grouped
 
 
 def _new_pods(context: EvictionContext, *, besides: Mapping[WorkloadRef, float]) -> _NewPods:

@@ -8,7 +8,7 @@ from policies.eviction.checks.history import helped, is_unhelpful, origins_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.destinations import MAX_ALTERNATIVES, Destination, LazyDestinations
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
-from policies.values.formatting import format_duration, format_share
+from policies.values.formatting import first_and_count, format_duration, format_share
 
 MOVED_IN_VAIN: Final = "moved-in-vain"
 """An earlier move of this workload did not help. Bayplan retries when there is a better node, the requests change, or
@@ -100,9 +100,7 @@ def _best_headroom(vain: Sequence[EvictionRecord]) -> float:
 def _in_vain_refusal(vain: Sequence[EvictionRecord], *, left: float) -> Refusal:
     last = vain[0]
     known = dict.fromkeys(node for record in vain for node in record.alternatives)
-    names = ", ".join([*known][:_NAMED])
-    if len(known) > _NAMED:
-        names += f" and {len(known) - _NAMED} more"
+    names = first_and_count([*known], most=_NAMED)
     came_back = last.verification.landing is Landing.RETURNED
     result = "came back" if came_back else f"fared no better on {last.verification.node}"
     return Refusal(

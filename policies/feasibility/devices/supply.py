@@ -5,12 +5,13 @@ that resource's devices. A second resource, which only such nodes have, keeps th
 """
 
 import hashlib
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from policies.feasibility.devices.selectors import UncountableError, select_devices
 from policies.values.devices import DeviceId, DeviceObjects, ResourceSlice, Selection
+from policies.values.grouping import group_by
 from policies.values.resources import COUNTED
 
 
@@ -69,9 +70,7 @@ class DeviceSupply:
 
     def _current_slices(self, objects: DeviceObjects) -> Iterator[ResourceSlice]:
         """Yield the newest generation of each pool, and note its unusable devices."""
-        pools: dict[tuple[str, str], list[ResourceSlice]] = defaultdict(list)
-        for part in objects.slices.values():
-            pools[part.pool].append(part)
+        pools = group_by(objects.slices.values(), lambda part: part.pool)
         for (driver, pool), parts in sorted(pools.items()):
             generation = max(part.generation for part in parts)
             newest = [part for part in parts if part.generation == generation]

@@ -39,7 +39,7 @@ from policies.rules.load.throttling import OWN_LIMIT, describe_throttling, descr
 from policies.rules.objectives.recent_latency import pods_getting_faster
 from policies.rules.objectives.replicas import lacks_another_resource
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
-from policies.values.formatting import format_count, format_duration, format_share, format_slack
+from policies.values.formatting import first_and_count, format_count, format_duration, format_share, format_slack
 from policies.values.pods import Pod
 
 _UNKNOWN_HEADROOM: Final = "unknown-headroom"
@@ -249,9 +249,7 @@ def _unknown_headroom(unknown: Sequence[Candidate]) -> Refusal:
 
 def _listed(texts: Iterable[str]) -> str:
     """List the first few texts and count the rest, to keep events readable."""
-    known = sorted(texts)
-    more = len(known) - MOST_NAMED
-    return ", ".join(known[:MOST_NAMED]) + (f" and {more} more" if more > 0 else "")
+    return first_and_count(sorted(texts), most=MOST_NAMED)
 
 
 def _no_history(analysis: SignalAnalysis, slo: Slo) -> Refusal:

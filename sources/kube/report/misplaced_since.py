@@ -7,6 +7,7 @@ import re
 from collections.abc import Container, Mapping
 from typing import Any, Final
 
+from policies.values.grouping import group_by
 from policies.values.sightings import Sightings
 from sources.kube.decode.fields import unix_seconds_or_none
 
@@ -18,9 +19,8 @@ _GROUP: Final = re.compile(r"(\d{1,12}):([0-9a-f,]+)", re.ASCII)
 
 def encode_sightings(seen: Sightings, *, first: Container[str] = ()) -> str:
     """Return groups of `SECONDS:KEY,KEY`. If there are too many keys, those in `first` and then the oldest are kept."""
-    groups: dict[int, list[str]] = {}
-    for key in sorted(seen.since, key=lambda key: (key not in first, seen.since[key]))[:MOST_STORED]:
-        groups.setdefault(int(seen.since[key]), []).append(key)
+    kept = sorted(seen.since, key=lambda key: (key not in first, seen.since[key]))[:MOST_STORED]
+    groups = group_by(kept, lambda key: int(seen.since[key]))
     return " ".join(f"{at}:{','.join(keys)}" for at, keys in groups.items())
 
 

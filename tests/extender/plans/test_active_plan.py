@@ -4,10 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from extender.plans.active_plan import DROPPED, LEFT_OUT, PLAN, ActivePlan
+from extender.plans.active_plan import ActivePlan
 from policies.values.cluster import Node
 from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Constraints, HostPort, Pod
+from sources.kube.leases import DROPPED, LEFT_OUT, PLAN
 from tests.builders import make_node, make_pod
 from tests.extender.plans.planned import Scene
 from tests.policies.plans.making import make_entry, make_plan, make_quota, pending

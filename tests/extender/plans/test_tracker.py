@@ -5,10 +5,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from extender.lease import PlanAcknowledgement
-from extender.plans.active_plan import LEFT_OUT, PLAN
 from extender.plans.tracker import PlanTracker
 from simulator.clock import ManualClock
-from sources.kube.leases import SCHEDULERS
+from sources.kube.leases import LEFT_OUT, PLAN, SCHEDULERS
 from tests.builders import make_node, make_pod
 from tests.extender.plans.planned import BIG, NAMES, SLOT, Scene
 from tests.policies.plans.making import make_plan, make_quota, moving_off, pending

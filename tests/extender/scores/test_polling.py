@@ -410,7 +410,7 @@ def test_prometheus_is_read_apart_and_without_objectives_nothing_is_folded(open_
 def test_slack_is_read_beside_another_source_of_load(open_sources: Open, monkeypatch: pytest.MonkeyPatch) -> None:
     signals = Signals(source="metrics-server")
     polling = threading.Event()
-    monkeypatch.setattr("extender.scores.polling.supervise", lambda *_, **__: polling.set())
+    monkeypatch.setattr("sources.runtime.supervise", lambda *_, **__: polling.set())
 
     sources = open_sources(signals=signals, slos=(Slo(name="p99", selector={}, indicator="q", at_most=1),))
 
