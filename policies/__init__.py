@@ -12,7 +12,7 @@ imports only from the lines below it.
 * `surge/` decides the steps of a move that starts the replacement first.
 * `rules/` proposes the pods that should move.
 * `eviction/` decides whether a pod may move, and where to.
-* `slo/` computes how far a service is from missing its objective.
+* `objectives/` computes how far a service is from missing its objective.
 * `buoyancy/` scores the nodes, and `feasibility/` repeats kube-scheduler's filters.
 * `scope.py` decides which pods are Bayplan's concern. For that, it predicts which scheduler a replacement will get.
 * `model/` defines the policy, and loads the files in `presets/`.

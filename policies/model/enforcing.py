@@ -1,19 +1,44 @@
 """Checks the lists `enforce` and `drains.enforce` against the rest of a policy, and describes them."""
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final
+from typing import Final, Protocol
 
+from policies.model.drains import Drains
+from policies.model.eviction import Eviction
 from policies.model.fields import EVERYWHERE, Location, Remark
+from policies.model.plan import Plan
+from policies.model.scope import Scope
+from policies.model.signals import Signals
 from policies.values.formatting import name_some
-
-if TYPE_CHECKING:
-    from policies.model.policy import Policy  # its module imports this one
 
 _OWN_NAMESPACE: Final = "bayplan-system"
 _OF_DRAINS: Final = ("drains", "enforce")
 
 
-def barring_setting(policy: Policy, namespace: str) -> tuple[Location, str] | None:
+class _Settings(Protocol):
+    """What is needed of a `Policy`, whose module imports this one."""
+
+    @property
+    def enforce(self) -> tuple[str, ...]: ...
+    @property
+    def drains(self) -> Drains: ...
+    @property
+    def eviction(self) -> Eviction: ...
+    @property
+    def plan(self) -> Plan: ...
+    @property
+    def scope(self) -> Scope: ...
+    @property
+    def signals(self) -> Signals: ...
+    @property
+    def reads_prometheus(self) -> bool: ...
+    @property
+    def moves_pods(self) -> bool: ...
+    @property
+    def observes_others(self) -> bool: ...
+
+
+def barring_setting(policy: _Settings, namespace: str) -> tuple[Location, str] | None:
     """Return the setting that keeps Bayplan from acting in a namespace, and how it does so. None if there is none."""
     if namespace in policy.eviction.protected_namespaces:
         return ("eviction", "protectedNamespaces"), "is in"
@@ -28,7 +53,7 @@ def barring_setting(policy: Policy, namespace: str) -> tuple[Location, str] | No
     return None
 
 
-def conflicts(policy: Policy) -> Iterator[Remark]:
+def conflicts(policy: _Settings) -> Iterator[Remark]:
     """Reject a name that could have no effect."""
     for index, name in enumerate(policy.enforce):
         if name != EVERYWHERE and (barred := barring_setting(policy, name)):
@@ -41,7 +66,7 @@ def conflicts(policy: Policy) -> Iterator[Remark]:
             yield Remark(at=(*_OF_DRAINS, index), message=f"{name!r} is Bayplan's own namespace, which is never held")
 
 
-def warnings(policy: Policy) -> Iterator[Remark]:
+def warnings(policy: _Settings) -> Iterator[Remark]:
     """Warn about settings that hold a list back."""
     if policy.enforce and policy.plan.mode == "observe":
         message = "observe overrides the list enforce, so plans are only shown: remove plan.mode to carry them out"
@@ -50,7 +75,7 @@ def warnings(policy: Policy) -> Iterator[Remark]:
         yield Remark(at=_OF_DRAINS, message="has no effect while drains.enabled is false")
 
 
-def describe_reach(policy: Policy) -> str:
+def describe_reach(policy: _Settings) -> str:
     """Say where a policy acts, and where it observes."""
     if not policy.moves_pods:
         moves = "Bayplan only observes moves: enforce is empty"

@@ -191,5 +191,5 @@ def placement_messages(told: Mapping[Key, Place], places: Mapping[Key, Place]) -
     changed = ([*key, *place] for key, place in places.items() if told.get(key) != place)
     for chunk in batched(changed, _CHUNK, strict=False):
         yield {"pods": chunk}
-    for chunk in batched(told.keys() - places.keys(), _CHUNK, strict=False):
-        yield {"gone": chunk}
+    for gone in batched(told.keys() - places.keys(), _CHUNK, strict=False):
+        yield {"gone": gone}
