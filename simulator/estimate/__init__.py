@@ -1,4 +1,4 @@
-"""The fast model: what a way of placing and moving pods would have done with a cluster's recorded CPU use.
+"""The fast model: what a way of moving pods would have done with a cluster's recorded CPU use.
 
 It calls the decision functions of `policies/` on arrays, once per slot of a few minutes, and runs no service.
 

@@ -1,4 +1,4 @@
-"""The extender and the verdict on destinations in the fast model, for CPU alone."""
+"""Saturated nodes and the verdict on destinations in the fast model, for CPU alone."""
 
 import math
 from collections import defaultdict
@@ -6,23 +6,20 @@ from collections import defaultdict
 import numpy as np
 
 from policies.buoyancy.headroom import BatchMoveEffects, BatchMoveScores, move_effects
-from policies.buoyancy.node_scores import EXTENDER_POINTS, node_scores
 from policies.buoyancy.saturation import Flags, below, gated
 from policies.eviction.verdict.nodes import NO_RETURN_FOR
 from policies.model.policy import Policy
-from policies.placement.filter import most_refusals
-from policies.placement.sampling import draw_sample
 from policies.values.signals import Floats
 from simulator.estimate.cluster import ModelCluster, Move, Strategy
 from simulator.loads import CPU, cpu_pressure
 
 
-class ExtenderStrategy(Strategy):
-    """Bayplan's extender alone: it refuses the nodes with the least headroom, and prefers those with the most."""
+class LoadStrategy(Strategy):
+    """What the rules for load share: which nodes are saturated, and where their pods may go."""
 
     def __init__(self, policy: Policy) -> None:
         self.policy = policy
-        self._next_sample = self._indexed = 0
+        self._indexed = 0
         self._moves_of: defaultdict[int, list[Move]] = defaultdict(list)  # by workload
         signal = policy.signals.resources.get(CPU)
         self._gate = signal.gate if signal is not None and signal.pressure is not None else None
@@ -30,23 +27,6 @@ class ExtenderStrategy(Strategy):
     def cpu_scores(self, load: Floats) -> Floats:
         """Return the CPU scores of nodes with these used shares. Pressure is that of the simulator."""
         return load if self._gate is None else gated(load, cpu_pressure(load), self._gate)
-
-    def filter(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Flags:  # noqa: ARG002  # as the base class
-        """Refuse the nodes below `buoyancy.filterBelow`, worst first, but never the last one."""
-        if self.policy.samples_nodes:
-            examined, self._next_sample = draw_sample(feasible, self._next_sample)
-            feasible &= examined
-        buoyancy = self.policy.buoyancy
-        headroom = 1.0 - self.cpu_scores(cluster.load)
-        low = np.flatnonzero(feasible & below(headroom, buoyancy.filter_below))
-        count = int(feasible.sum())
-        most = min(most_refusals(count, share=buoyancy.max_refused_nodes), count - 1)
-        feasible[low[np.argsort(headroom[low], kind="stable")[:most]]] = False
-        return feasible
-
-    def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # as the base class
-        """Add the extender's points for headroom."""
-        return cluster.least_allocated(pod) + EXTENDER_POINTS * node_scores(1.0 - self.cpu_scores(cluster.load))
 
     def effects(self, cluster: ModelCluster, pod: int) -> BatchMoveEffects:
         """Return the effect of moving a pod to each node, by the verdict's own arithmetic."""

@@ -1,4 +1,4 @@
-"""The state of the fast model while it runs: where the pods are, what was measured, and how kube-scheduler chooses.
+"""The state of the fast model while it runs: where the pods are, and what was measured.
 
 A strategy acts at the start of a slot and sees only what was measured in earlier slots.
 """
@@ -13,9 +13,6 @@ from policies.values.signals import Floats
 from simulator.estimate.history import ClusterHistory, Indices, fill_gaps
 
 NOWHERE: Final = -1
-_BEST: Final = 100  # the highest score of a kube-scheduler plugin
-_SPREAD_WEIGHT: Final = 2
-_HOST_SKEW: Final = 3  # of kube-scheduler's default spread constraint
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -30,21 +27,13 @@ class Move:
 
 
 class Strategy:
-    """A way of placing and moving pods. This base class is the stock kube-scheduler, which moves nothing."""
+    """A way of moving pods. This base class moves nothing, like a cluster without Bayplan."""
 
     def act(self, cluster: ModelCluster) -> None:
         """Read the newest measurements and move pods, once per slot."""
 
     def pod_moved(self, cluster: ModelCluster, pod: int, destination: int) -> None:
         """Take note that a pod is about to leave `cluster.node[pod]`."""
-
-    def filter(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Flags:  # noqa: ARG002  # for subclasses
-        """Return the feasible nodes that may take a new pod; at least one must remain."""
-        return feasible
-
-    def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # for subclasses
-        """Return each node's points for a new pod, in kube-scheduler's units and without those for spreading."""
-        return cluster.least_allocated(pod)
 
 
 class ModelCluster:
@@ -88,10 +77,12 @@ class ModelCluster:
     def run(self) -> None:
         """Play all remaining slots."""
         for self.now in range(self.now, len(self.demand)):  # noqa: B020  # the attribute is the clock
-            self.strategy.act(self)
-            for workload in self.history.rollouts.get(self.now, ()):
-                self._roll_out(workload)
+            self.begin_slot()
             self._measure()
+
+    def begin_slot(self) -> None:
+        """Let the strategy act."""
+        self.strategy.act(self)
 
     def pods_on(self, node: int) -> Indices:
         """Return the pods of a node."""
@@ -109,38 +100,13 @@ class ModelCluster:
         cells = (self.node[:, None] * width + np.arange(width)).ravel()
         return np.asarray(np.bincount(cells, rows.ravel(), len(self.cores) * width), np.float64).reshape(-1, width)
 
-    def least_allocated(self, pod: int) -> Floats:
-        """Return kube-scheduler's default score: the percentage of each node's CPU that would remain unrequested."""
-        return np.asarray(np.floor(_BEST * (self.free[:, 0] - self.history.requests[pod, 0]) / self.cores))
-
-    def schedule(self, pod: int, *, avoid: int = NOWHERE) -> int:
-        """Return kube-scheduler's node for a new copy of a pod, or NOWHERE. `avoid` is taken only as a last resort."""
-        feasible = self.fits(pod)
-        if not feasible.any():
-            return NOWHERE
-        feasible = self.strategy.filter(self, pod, feasible)
-        if avoid != NOWHERE and feasible.sum() > feasible[avoid]:
-            feasible[avoid] = False
-        points = self.strategy.score(self, pod, feasible) + spread_points(self._siblings_of(pod), feasible)
-        return int(np.where(feasible, points + self.random.random(len(points)), -np.inf).argmax())
-
-    def evict(self, pod: int, *, checked: int = NOWHERE, pin: bool = False, steer: bool = True) -> None:
-        """Replace a pod: on the node `checked` if `pin` is set, else where kube-scheduler puts it.
-
-        With `steer`, the replacement avoids the old node. The old pod holds its requests until the new one is placed.
-        """
+    def evict(self, pod: int, destination: int, *, checked: int) -> None:
+        """Replace a pod, and record the move."""
         source = int(self.node[pod])
-        self._siblings_of(pod)[source] -= 1
-        destination = checked if pin else self.schedule(pod, avoid=source if steer else NOWHERE)
-        self._siblings_of(pod)[source] += 1
-        self._replace(pod, destination)
+        self.replace(pod, destination)
         self.moves.append(Move(slot=self.now, pod=pod, source=source, destination=int(self.node[pod]), checked=checked))
 
-    def _siblings_of(self, pod: int) -> Indices:
-        row: Indices = self.siblings[self.history.workload[pod]]
-        return row
-
-    def _replace(self, pod: int, destination: int) -> None:
+    def replace(self, pod: int, destination: int) -> None:
         """Start a pod anew. If no node has room, it takes its predecessor's place."""
         self.created[pod] = self.now
         self.times_moved[pod] += 1
@@ -150,18 +116,8 @@ class ModelCluster:
         for node, sign in ((self.node[pod], -1), (destination, 1)):
             self.free[node] -= sign * self.history.requests[pod]
             self.load[node] += sign * self.use[pod] / self.cores[node]
-            self._siblings_of(pod)[node] += sign
+            self.siblings[self.history.workload[pod], node] += sign
         self.node[pod] = destination
-
-    def _roll_out(self, workload: int) -> None:
-        """Replace a workload's pods one by one. As in a Deployment, a new pod is spread only from other new pods."""
-        self.siblings[workload] = 0
-        pods = np.flatnonzero(self.history.workload == workload).tolist()
-        for pod in pods:
-            destination = self.schedule(pod)
-            self.siblings[workload, self.node[pod]] += 1
-            self._replace(pod, destination)
-        self.times_moved[pods] = 0
 
     def _demand_by_node(self, slot: int) -> Floats:
         cores = np.bincount(self.node, self.demand[slot], len(self.cores)) + self._background[slot]
@@ -179,12 +135,3 @@ class ModelCluster:
         self.workload_use[now] = self._per_replica(self.use)
         self.node_load[now] = np.minimum(self.node_demand[now], 1.0)
         self.load = self.node_load[now].copy()
-
-
-def spread_points(siblings: Indices, feasible: Flags) -> Floats:
-    """Return the points of kube-scheduler's default spread over hosts, given the workload's pods on each node."""
-    near = np.round(siblings * np.log(feasible.sum() + 2) + _HOST_SKEW - 1)
-    least = near[feasible].min()
-    most = near[feasible].max()
-    points: Floats = _SPREAD_WEIGHT * (_BEST * (most + least - near) // most)
-    return points

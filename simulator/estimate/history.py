@@ -28,7 +28,7 @@ class ClusterHistory:
         namespace: each workload's namespace; by default every workload has its own.
         allowed: workload x node, whether selectors and taints admit its pods; by default all nodes do.
         background: slot x node, the cores used outside the listed pods; by default none.
-        rollouts: by slot, the workloads whose pods are all replaced then.
+        rollouts: by slot, the workloads whose pods are all replaced then. Only the evaluation plays them.
     """
 
     allocatable: Floats

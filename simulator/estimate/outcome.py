@@ -28,9 +28,9 @@ class Estimate:
     node_demand: Floats
 
 
-def estimate(history: ClusterHistory, strategy: Strategy, *, seed: int = 0) -> Estimate:
-    """Play a history with a new strategy object. The seed breaks kube-scheduler's ties."""
-    cluster = ModelCluster(history, strategy, seed=seed)
+def estimate(history: ClusterHistory, strategy: Strategy) -> Estimate:
+    """Play a history with a new strategy object."""
+    cluster = ModelCluster(history, strategy)
     cluster.run()
     return estimate_of(cluster)
 

@@ -1,32 +1,21 @@
-"""The extender and the rule that lowers expected overload, in the fast model and for CPU alone."""
+"""The rule that lowers expected overload, in the fast model and for CPU alone."""
 
 import numpy as np
 
 from policies.buoyancy import expected_overload
 from policies.buoyancy.expected_overload import NodeLoads, RiskModel
 from policies.buoyancy.expected_use import deviations, expected_use, history_times
-from policies.buoyancy.node_scores import EXTENDER_POINTS
-from policies.buoyancy.risk_scores import (
-    NEAR_LIMIT,
-    UNSAFE_TIME,
-    Danger,
-    NodeRisks,
-    Spread,
-    scores_by_risk,
-    sure_overload,
-    time_above,
-)
-from policies.buoyancy.saturation import Flags, below
+from policies.buoyancy.saturation import Flags
 from policies.model.policy import Policy
 from policies.values.signals import Floats
-from simulator.estimate.buoyancy import ExtenderStrategy
+from simulator.estimate.buoyancy import LoadStrategy
 from simulator.estimate.checks import ModelChecks
 from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import Indices
 
 
-class OverloadStrategy(ExtenderStrategy):
-    """Keeps new pods off the nodes at risk of overload, and moves the pods that lower it most."""
+class OverloadStrategy(LoadStrategy):
+    """Moves the pods that lower the expected overload most."""
 
     def __init__(self, policy: Policy, model: RiskModel | None = None) -> None:
         super().__init__(policy)
@@ -69,43 +58,6 @@ class OverloadStrategy(ExtenderStrategy):
             nodes[cluster.node[pod]] -= pods[pod]
             nodes[destination] += pods[pod]
 
-    def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:
-        """Add the extender's points, which only nodes at risk lose."""
-        candidates = np.flatnonzero(feasible)
-        siblings = cluster.siblings[cluster.history.workload[pod], candidates]
-        scores = scores_by_risk(
-            self.risks(cluster, pod, candidates),
-            lambda: Spread.over_nodes(siblings.astype(np.intp)),
-            filtered_out=bool(self._overloaded(cluster).any()),
-        )
-        points = cluster.least_allocated(pod)
-        points[candidates] += EXTENDER_POINTS * scores.astype(np.intp)
-        return points
-
-    def risks(self, cluster: ModelCluster, pod: int, candidates: Indices) -> NodeRisks:
-        """Return what a new pod risks on each candidate node, as the extender's `RiskRanking` does."""
-        nodes = self._nodes(cluster)
-        use = self._use(cluster)[0][pod]
-        pods_per_node = len(cluster.node) / len(cluster.cores)
-        added = expected_overload.marginal_overload(nodes) @ use + expected_overload.exposure(
-            nodes, pods_per_node=pods_per_node
-        )
-        highest_load = nodes.load.max(axis=1) + use.max() / nodes.capacity
-        near_limit = highest_load > self.model.limit - NEAR_LIMIT
-        load = nodes.load + use / nodes.capacity[:, None]
-        chances = self.model.weights(len(use))
-        overloaded_time = time_above(load, self.model.limit, chances)
-        unsafe_time = time_above(load, sure_overload(self.model, len(use)), chances)
-        cost = overloaded_time + near_limit * added * pods_per_node / self.model.penalty
-        danger = np.maximum(
-            Danger.EXPECTED_OVERLOAD.where(unsafe_time >= UNSAFE_TIME),
-            Danger.PRESENT_OVERLOAD.where(self._overloaded(cluster)),
-        )
-        return NodeRisks(cost=cost[candidates], danger=danger[candidates])
-
-    def _overloaded(self, cluster: ModelCluster) -> Flags:
-        return below(1.0 - self.cpu_scores(cluster.load), self.policy.buoyancy.filter_below)
-
     def _use(self, cluster: ModelCluster) -> tuple[Floats, Floats]:
         self._expected = self._expected or self.forecast(cluster)
         return self._expected
@@ -137,4 +89,4 @@ class OverloadStrategy(ExtenderStrategy):
         allowed = np.where(apart.any(axis=1, keepdims=True), apart, allowed)
         choice = expected_overload.best_choice(gains, prices=prices, allowed=allowed)
         if choice is not None:
-            cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
+            cluster.evict(int(pods[choice.pod]), choice.target, checked=choice.target)

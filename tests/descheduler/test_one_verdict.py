@@ -271,7 +271,7 @@ def test_every_move_of_the_fast_model_passes_the_verdict(strategy, demands):
     policy, passed = Policy.model_validate(SETTINGS), []
 
     class Judged(ModelCluster):
-        def evict(self, pod, *, checked, **how):
+        def evict(self, pod, destination, *, checked):
             names = [f"n{at}" for at in range(3)]
             own = make_pod(node=names[self.node[pod]])
             left = [move for move in self.moves if move.pod == pod]
@@ -286,7 +286,7 @@ def test_every_move_of_the_fast_model_passes_the_verdict(strategy, demands):
                 make_candidate(own, cpu=self.use[pod] / 4), forecast_cluster(context, standings, ())
             )
             passed.append(names[checked] in [one.node for one in found.ranked])
-            super().evict(pod, checked=checked, **how)
+            super().evict(pod, destination, checked=checked)
 
     history = ClusterHistory(
         allocatable=np.full((3, 1), 4.0),

@@ -7,15 +7,15 @@ import pytest
 
 from evaluation.recorded.buoyancy_rule import BuoyancyStrategy
 from evaluation.recorded.judging import judge
+from evaluation.recorded.placing import PlacingStrategy, RiskStrategy
 from policies.model.eviction import Limit
 from policies.model.loading import load, load_preset
-from simulator.estimate.cluster import Strategy
 from simulator.estimate.history import ClusterHistory, fill_gaps
 from simulator.estimate.outcome import estimate
 from simulator.estimate.overload import OverloadStrategy
 
 RECOMMENDED = load_preset("recommended-v2").policy
-RULES = pytest.mark.parametrize("rule", [BuoyancyStrategy, OverloadStrategy])
+RULES = pytest.mark.parametrize("rule", [BuoyancyStrategy, RiskStrategy])
 SLOTS = 12
 
 
@@ -39,7 +39,7 @@ def routes(found):
 
 
 def test_stock_leaves_an_overloaded_node_as_it_is():
-    found = judge(history([6, 4, 2], [0, 0, 1]), Strategy())
+    found = judge(history([6, 4, 2], [0, 0, 1]), PlacingStrategy())
 
     assert (found.hot_pod_time, found.excess) == pytest.approx((2 / 3, 1 / 12))
     assert (found.unavoidable_excess, found.moves, found.landed, found.in_vain) == (0, (), None, None)
@@ -127,7 +127,7 @@ def test_overload_of_the_whole_cluster_is_unavoidable():
 def test_a_rollout_spreads_the_new_pods():
     cluster = history([5, 5], [0, 0], workload=np.array([0, 0]), rollouts={7: [0]})
 
-    found = judge(cluster, Strategy())
+    found = judge(cluster, PlacingStrategy())
 
     assert (found.hot_pod_time, found.moves) == (0.5, ())
 

@@ -2,7 +2,7 @@
 
 import numpy as np
 
-from simulator.estimate.buoyancy import ExtenderStrategy
+from evaluation.recorded.placing import ExtenderStrategy
 from simulator.estimate.checks import ModelChecks
 from simulator.estimate.cluster import ModelCluster
 
@@ -20,7 +20,7 @@ class BuoyancyStrategy(ExtenderStrategy):
             pods = self._checks.evictable(cluster.pods_on(node))
             for pod in pods[np.argsort(-cluster.use[pods], kind="stable")].tolist():
                 if cluster.use[pod] > 0 and (destination := self._destination(cluster, pod)) is not None:
-                    cluster.evict(pod, checked=destination, steer=self.policy.steering.avoid_source > 0)
+                    self.evict(cluster, pod, checked=destination, steer=self.policy.steering.avoid_source > 0)
                     break
 
     def _destination(self, cluster: ModelCluster, pod: int) -> int | None:

@@ -8,10 +8,10 @@ from typing import Final
 
 import numpy as np
 
+from evaluation.recorded.placing import spread_points
 from evaluation.recorded.traces import SLOTS_PER_DAY, STEP, UsageTrace
 from policies.buoyancy.saturation import TOLERANCE
 from policies.values.signals import Floats
-from simulator.estimate.cluster import spread_points
 from simulator.estimate.history import ClusterHistory, Indices, fill_gaps
 
 CORES: Final = 16

@@ -12,12 +12,11 @@ import numpy as np
 from evaluation import pages
 from evaluation.recorded.clusters import KINDS, build_cluster
 from evaluation.recorded.judging import judge
+from evaluation.recorded.placing import PlacingStrategy, RiskStrategy
 from evaluation.recorded.strategies import BASELINE, RECOMMENDED, STRATEGIES, arm_policy
 from evaluation.recorded.traces import TRACES, MissingTraceError, load_trace
 from policies.buoyancy.expected_overload import RiskModel
-from simulator.estimate.cluster import Strategy
 from simulator.estimate.history import ClusterHistory
-from simulator.estimate.overload import OverloadStrategy
 
 _JUDGED: Final = ("50 nodes", "20 nodes", "peak 88%", "mean 70%")
 # The most that overloaded time, excess and moves may be, as ratios. Other kinds of cluster have a goal for the first.
@@ -62,7 +61,7 @@ def main(
                 if (key := f"{kind}/{trace}/{seed}") not in known:
                     known[key] = _figures(history, STRATEGIES[BASELINE](), seed=seed)
                 baseline.append(known[key])
-                rules = [OverloadStrategy(arm_policy(RECOMMENDED), model) for model in models.values()]
+                rules = [RiskStrategy(arm_policy(RECOMMENDED), model) for model in models.values()]
                 found.append([_figures(history, rule, seed=seed) for rule in rules])
             for text, ours in zip(models, np.mean(found, axis=0), strict=True):
                 goals = _GOALS[trace] if kind == _JUDGED[0] else _OTHER_GOALS
@@ -81,7 +80,7 @@ def _parse_model(text: str) -> RiskModel:
         raise click.UsageError(f"expected NAME=NUMBER,... with names from {', '.join(names)}, got {text!r}") from error
 
 
-def _figures(history: ClusterHistory, strategy: Strategy, *, seed: int) -> list[float]:
+def _figures(history: ClusterHistory, strategy: PlacingStrategy, *, seed: int) -> list[float]:
     found = judge(history, strategy, seed=seed)
     return [100 * found.hot_pod_time, 100 * found.excess, 100 * found.moves_per_pod_day]
 

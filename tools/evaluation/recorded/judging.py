@@ -5,9 +5,10 @@ from typing import Final
 
 import numpy as np
 
+from evaluation.recorded.placing import PlacingStrategy, RollingCluster
 from policies.buoyancy.saturation import TOLERANCE
 from policies.values.gains import HOT
-from simulator.estimate.cluster import NOWHERE, ModelCluster, Move, Strategy
+from simulator.estimate.cluster import NOWHERE, ModelCluster, Move
 from simulator.estimate.history import ClusterHistory
 from simulator.estimate.outcome import Estimate, above_limit, estimate_of
 
@@ -33,9 +34,9 @@ class Judgement(Estimate):
     landed: float | None
 
 
-def judge(history: ClusterHistory, strategy: Strategy, *, seed: int = 0) -> Judgement:
+def judge(history: ClusterHistory, strategy: PlacingStrategy, *, seed: int = 0) -> Judgement:
     """Play a history with a new strategy object. The seed breaks kube-scheduler's ties."""
-    cluster = ModelCluster(history, strategy, seed=seed)
+    cluster = RollingCluster(history, strategy, seed=seed)
     cluster.run()
     found = estimate_of(cluster)
     places = cluster.places[history.start :]

@@ -8,11 +8,11 @@ from typing import Final
 
 import numpy as np
 
+from evaluation.recorded.placing import PlacingStrategy, RiskStrategy, least_allocated
 from policies.buoyancy.saturation import Flags
 from policies.values.signals import Floats
-from simulator.estimate.cluster import ModelCluster, Strategy
+from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import Indices
-from simulator.estimate.overload import OverloadStrategy
 
 _TAINT_POINTS: Final = 300  # kube-scheduler's TaintToleration
 _KOORDINATOR_ESTIMATE: Final = 0.85  # of a new pod's request
@@ -32,7 +32,7 @@ def _fullest_first(load: Floats, *, above: float) -> list[int]:
 
 
 @dataclass(frozen=True, kw_only=True)
-class LowNodeUtilization(Strategy):
+class LowNodeUtilization(PlacingStrategy):
     """The plugin of kubernetes-sigs/descheduler, by measured use and with `nodeFit`.
 
     It evicts any pods from nodes above `high` while those below `low` have room. With `deviation` both thresholds are
@@ -56,12 +56,12 @@ class LowNodeUtilization(Strategy):
                 if fits.sum() > fits[node]:
                     load[node] -= cluster.use[pod] / cluster.cores[node]
                     room -= cluster.use[pod]
-                    cluster.evict(pod, steer=False)
+                    self.evict(cluster, pod, steer=False)
 
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # as the base class
         """Add the points of nodes without the taint."""
         untainted = cluster.load <= self._thresholds(cluster)[1]
-        return cluster.least_allocated(pod) + _TAINT_POINTS * self.taints * untainted
+        return least_allocated(cluster, pod) + _TAINT_POINTS * self.taints * untainted
 
     def _thresholds(self, cluster: ModelCluster) -> tuple[float, float]:
         mean = float(cluster.load.mean())
@@ -69,7 +69,7 @@ class LowNodeUtilization(Strategy):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Koordinator(Strategy):
+class Koordinator(PlacingStrategy):
     """Koordinator's pair: the score of LoadAwareScheduling, and the descheduler's LowNodeLoad."""
 
     low: float
@@ -87,16 +87,16 @@ class Koordinator(Strategy):
                     break
                 use = cluster.use[pods]
                 at = np.where(use >= excess, use, np.inf).argmin() if use.max() >= excess else use.argmax()
-                cluster.evict(int(pods[at]))
+                self.evict(cluster, int(pods[at]))
 
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # as the base class
         """Add the percentage of each node that would remain unused."""
         after = cluster.load + _KOORDINATOR_ESTIMATE * cluster.history.requests[pod, 0] / cluster.cores
-        return np.asarray(cluster.least_allocated(pod) + np.floor(100 * np.maximum(1 - after, 0)))
+        return np.asarray(least_allocated(cluster, pod) + np.floor(100 * np.maximum(1 - after, 0)))
 
 
 @dataclass(frozen=True, kw_only=True)
-class TargetLoadPacking(Strategy):
+class TargetLoadPacking(PlacingStrategy):
     """Trimaran's score that fills nodes up to `target` and then spreads. It replaces LeastAllocated."""
 
     target: float
@@ -110,7 +110,7 @@ class TargetLoadPacking(Strategy):
         return np.asarray(np.round(100 * np.where(after > target, over, under)))
 
 
-class LoadVariationRiskBalancing(Strategy):
+class LoadVariationRiskBalancing(PlacingStrategy):
     """Trimaran's score by the mean and standard deviation of load. It replaces LeastAllocated."""
 
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # as the base class
@@ -121,7 +121,7 @@ class LoadVariationRiskBalancing(Strategy):
         return points
 
 
-class Clairvoyant(OverloadStrategy):
+class Clairvoyant(RiskStrategy):
     """Bayplan's rule, knowing the next eight hours and acting ahead. It is greedy, so it proves no bound."""
 
     def sources(self, cluster: ModelCluster) -> Flags:

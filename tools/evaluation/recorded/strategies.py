@@ -9,11 +9,10 @@ import yaml
 
 from evaluation.recorded import peers
 from evaluation.recorded.buoyancy_rule import BuoyancyStrategy
+from evaluation.recorded.placing import PlacingStrategy, RiskStrategy
 from policies.buoyancy.expected_overload import risk_model
 from policies.model.loading import load, load_preset
 from policies.model.policy import Policy
-from simulator.estimate.cluster import Strategy
-from simulator.estimate.overload import OverloadStrategy
 from simulator.kube.objects import Raw, merged
 
 STOCK: Final = "stock"
@@ -55,7 +54,7 @@ def arm_policy(arm: str) -> Policy:
 
 
 # The settings with the least overloaded time on some trace, of 22 that were tried on another seed.
-PEERS: Final[Mapping[str, Callable[[], Strategy]]] = {
+PEERS: Final[Mapping[str, Callable[[], PlacingStrategy]]] = {
     "LowNodeUtilization 70/85": partial(peers.LowNodeUtilization, low=0.7, high=0.85, taints=True),
     "LowNodeUtilization 70/90": partial(peers.LowNodeUtilization, low=0.7, high=0.9, taints=True),
     "LowNodeUtilization mean+10": partial(peers.LowNodeUtilization, low=0.0, high=0.1, deviation=True, taints=True),
@@ -77,14 +76,14 @@ CURVE: Final = {
 }
 
 
-def _priced(factor: float) -> Strategy:
+def _priced(factor: float) -> PlacingStrategy:
     policy = arm_policy(RECOMMENDED)
     model = risk_model(policy.buoyancy)
-    return OverloadStrategy(policy, replace(model, price=factor * model.price))
+    return RiskStrategy(policy, replace(model, price=factor * model.price))
 
 
-STRATEGIES: Final[Mapping[str, Callable[[], Strategy]]] = {
-    STOCK: Strategy,
+STRATEGIES: Final[Mapping[str, Callable[[], PlacingStrategy]]] = {
+    STOCK: PlacingStrategy,
     **PEERS,
     BASELINE: lambda: BuoyancyStrategy(arm_policy(BASELINE)),
     **{name: partial(_priced, factor) for name, factor in CURVE.items()},
