@@ -6,7 +6,7 @@ Recorded    The record is stored.                   The patch that detaches the 
 Detached    The old pod serves, but its ReplicaSet  A replacement that stays Ready.     Landed
             no longer counts it.
 Landed      The replacement is steadily Ready.      The last safety checks.             Evicting, or Detached
-Evicting    The Eviction API may have been called.  Its answer, or the old pod's end.   Done, or Landed
+Evicting    The Eviction API may have been called.  Its answer, or the old pod's end.   Done, Landed or Detached
 GivingBack  The surge is being rolled back.         The replacement's eviction, and     Undone
                                                     the patch that re-attaches the pod.
 Done        Bayplan has evicted the old pod.
@@ -14,19 +14,21 @@ Undone      The old pod is back in its ReplicaSet.
 Abandoned   The old pod ended by itself, or the rollback removed it instead of the replacement.
 
 The first four phases can also go to GivingBack. If the old pod disappears, Evicting goes to Done, and every other open
-phase to Abandoned.
+phase to Abandoned. A rollback that a pause began, and that is stuck, goes on to Landed once Bayplan is resumed.
+
+To *give back* the old pod is to roll the surge back: its replacement is evicted, and the old pod is re-attached.
 
 This module touches no pod. `descheduler/moves/surge/runner.py` stores the record, and acts on its phase: in Landed and
 Evicting it evicts the old pod, and in GivingBack it rolls back. It also sets the phases that follow from those calls.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from policies.eviction.context import EvictionContext
 from policies.surge import last_check, replacement, rollback_reasons, waiting
 from policies.surge.state import Move, MoveState, Reason
 from policies.surge.transitions import candidate_of, ended, giving_back, in_phase, surge_of
-from policies.values.evictions import EvictionRecord, Refusal
+from policies.values.evictions import EvictionRecord, Landing, Refusal
 from policies.values.pods import Pod
 from policies.values.surges import Cause, SurgePhase
 
@@ -93,14 +95,21 @@ def _while_cluster_is_unreadable(record: EvictionRecord, context: EvictionContex
 
 def _once_old_pod_is_gone(record: EvictionRecord, context: EvictionContext) -> EvictionRecord:
     """End the surge. It counts as an eviction only if Bayplan had asked for one."""
-    surge = surge_of(record)
-    if surge.phase is SurgePhase.EVICTING:
-        # Nobody has looked at the replacement since the call, as after a crash. That time does not count as Ready.
-        unseen_for = context.now - surge.called_at if surge.called_at else 0.0
-        ready_for = context.policy.eviction.ready_for + unseen_for
-        return ended(record, SurgePhase.DONE, now=context.now, ready_for=ready_for)
+    if surge_of(record).phase is SurgePhase.EVICTING:
+        return _once_evicted(record, context)
     record = giving_back(record, Cause.POD_ENDED, "the pod ended or was deleted")
     return ended(record, SurgePhase.ABANDONED, now=context.now)
+
+
+def _once_evicted(record: EvictionRecord, context: EvictionContext) -> EvictionRecord:
+    """Nobody has looked at the replacement since the call, as after a crash. That time does not count as Ready."""
+    called_at = surge_of(record).called_at or context.now
+    ready_for = context.policy.eviction.ready_for + (context.now - called_at)
+    done = ended(record, SurgePhase.DONE, now=context.now, ready_for=ready_for)
+    if done.verification.landing is Landing.PENDING:
+        # Later cycles verify the replacement from this time on, so they also see what failed meanwhile.
+        return replace(done, at=called_at)
+    return done
 
 
 # ------------------------------------------------------------------ by phase
@@ -109,7 +118,7 @@ def _once_old_pod_is_gone(record: EvictionRecord, context: EvictionContext) -> E
 def _while_recorded(record: EvictionRecord, old: Pod, state: MoveState) -> EvictionRecord:
     """The runner detaches the pod right after it has stored the record. So this phase is seen only after a failure."""
     if old.detached is None:
-        # Not NOT_DETACHED, which uses no rate limit: the patch of a leader that froze may still arrive.
+        # HALTED counts against the rate limits, because the patch of a leader that froze may still detach the pod.
         return giving_back(record, Cause.HALTED, "the surge was interrupted before the pod was detached")
     return _while_detached_or_landed(record, old, state)
 
@@ -130,7 +139,7 @@ def _while_evicting(record: EvictionRecord, old: Pod, state: MoveState) -> Evict
     if progress.fault:
         return _roll_back(progress.record, progress.fault)
     if progress.awaited and old.ready:
-        # The call may still be under way, or a frozen leader about to make it. Only a write to the pod makes it fail.
+        # An eviction may still be under way. Re-attaching changes the pod, so that eviction fails its precondition.
         return _roll_back(progress.record, progress.awaited)
     if progress.awaited:
         return _wait_or_give_up(progress, progress.awaited, old, state)
@@ -138,7 +147,7 @@ def _while_evicting(record: EvictionRecord, old: Pod, state: MoveState) -> Evict
 
 
 def _while_giving_back(record: EvictionRecord, old: Pod, state: MoveState) -> EvictionRecord:
-    """Leave the record to the rollback, unless a stop has come or gone meanwhile."""
+    """Leave the record to the rollback, unless Bayplan was paused or resumed meanwhile."""
     surge = surge_of(record)
     if surge.cause is Cause.POD_ENDED and (stop := rollback_reasons.find_stop(state.context)):
         # Change the cause: under POD_ENDED the rollback evicts the old pod, which a stop forbids.
@@ -177,7 +186,7 @@ def _check_progress(record: EvictionRecord, old: Pod, state: MoveState) -> _Prog
 def _wait_or_give_up(progress: _Progress, awaited: Reason, old: Pod, state: MoveState) -> EvictionRecord:
     """Stay in Detached, unless waiting is in vain or the time is up."""
     record = progress.record
-    # An unready pod that is given back would outrank a replacement that is still starting.
+    # Keep waiting if the old pod is unready: its ReplicaSet would keep it, and delete the starting replacement.
     if old.ready and (reason := rollback_reasons.find_reason_not_to_wait(record, progress.new, state)):
         return _roll_back(record, reason)
     deadline = waiting.gives_up_at(record, state.context)

@@ -47,7 +47,7 @@ def _why_short_of_pods(surge: Surge, workload: Workload, context: EvictionContex
 
 
 def _is_hurried(surge: Surge, workload: Workload, context: EvictionContext) -> bool:
-    """An autoscaler that counts the old pod adds replicas until that is gone. So it goes once a plain eviction may."""
+    """Skip the wait if enough replicas are Ready, as an autoscaler adds more for as long as the old pod exists."""
     if not surge.added:
         return False
     floor = max(2, context.policy.eviction.min_ready_replicas)

@@ -235,7 +235,7 @@ class SurgeRunner(Undoer):
         if updated.surging and surge_of(updated).phase is SurgePhase.GIVING_BACK:
             return self._roll_back(stored, updated)
         stored = self._store(stored, updated)
-        if not stored.counts:  # abandoned, or its record was closed or deleted meanwhile
+        if not stored.counts:  # the surge ended without an eviction: re-attach its pod, if that is still marked
             self.give_back(stored, Cause.HALTED, "")
         return stored
 
@@ -258,7 +258,7 @@ class SurgeRunner(Undoer):
 
     def _may_wait_briefly(self, record: EvictionRecord, context: EvictionContext) -> bool:
         """Return whether the short wait applies. The records are read only if nothing else rules that out."""
-        if short_wait.has_flapped(record, context):
+        if record.name not in self._flapped and short_wait.has_flapped(record, context):
             self._flapped.append(record.name)
         if record.name in self._flapped:
             return False
@@ -302,7 +302,8 @@ class SurgeRunner(Undoer):
         answer = evictor.evict_detached(candidate.pod, replacement=pods.get(landed.verification.replacement_uid or ""))
 
         answered = replace(evicting, answer=str(answer))
-        if answer.kind is not AnswerKind.UNKNOWN:  # an answer settles this call, but not an earlier one
+        if answer.kind is not AnswerKind.UNKNOWN:
+            # Restore the previous `called_at`: an earlier call without an answer may still take effect.
             answered = transitions.in_phase(answered, SurgePhase.EVICTING, called_at=surge_of(landed).called_at)
         return self._apply(evicting, self._after_answer(answered, answer, state))
 

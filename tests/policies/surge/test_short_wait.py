@@ -129,6 +129,19 @@ def test_time_after_a_crash_does_not_confirm_the_landing(given, expected):
     assert state_machine.next_step(called, state(old=None, new=UNREADY)).verification.landing is expected
 
 
+@cases({"steady": (1005, True), "Ready again only later": (940, False)})
+def test_a_relapse_while_the_leader_was_away_costs_the_next_surge_its_short_wait(given, expected):
+    called = record(SurgePhase.EVICTING, replacement="new", ready_ago=1005)
+    called = replace(called, name="earlier", surge=replace(called.surge, called_at=NOW - 1000))
+    after = state(old=None, new={"ready_since": NOW - given})
+
+    done = state_machine.next_step(called, after)
+    verified = replace(done, verification=replace(done.verification, landing=Landing.MOVED, ready_at=NOW - given))
+
+    assert (done.at, done.ended_at) == (NOW - 1000, NOW)
+    assert has_good_record(record(), replace(after.context, records=(verified,))) is expected
+
+
 @cases({"29 s": (29, "has not yet been Ready for 30 s"), "30 s": (30, None)})
 def test_next_pod_waits_in_full_even_if_several_may_move_at_once(given, expected):
     done = surged("Done", ago=given - 5, replacement="new", ready_ago=given)
