@@ -12,7 +12,8 @@ _WITH_BOM: Final = frozenset({"utf-8-sig", "utf-16", "utf-32"})
 
 def decode_text(content: bytes, *, errors: str = "strict") -> str:
     """Return a file's text without its BOM. `errors` is as in `bytes.decode`."""
-    return content.decode(json.detect_encoding(content), errors)
+    encoding = json.detect_encoding(content)  # without a BOM, it would guess from zero bytes
+    return content.decode(encoding if encoding in _WITH_BOM else "utf-8", errors)
 
 
 def as_utf8(content: bytes) -> bytes:

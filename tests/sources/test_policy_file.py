@@ -250,9 +250,10 @@ def test_warnings_are_logged_with_their_place(path: Path, caplog: pytest.LogCapt
     ("content", "message"),
     [
         (b"kind: Policy\nname: \xff\n", ":2: byte 0xff is not UTF-8; expected YAML in UTF-8"),
+        (b"\0\0\0\x18ftyp\xff", ":1: byte 0xff is not UTF-8; expected YAML in UTF-8"),
         (b"#" * (LARGEST + 1), ":1: the file exceeds the limit of 1 MiB"),
     ],
-    ids=["not UTF-8", "too large"],
+    ids=["not UTF-8", "begins like UTF-32", "too large"],
 )
 def test_unusable_bytes_are_an_error_with_a_place(path: Path, content: bytes, message: str) -> None:
     path.write_bytes(content)
