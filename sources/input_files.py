@@ -109,7 +109,8 @@ def parse_foreign_yaml(content: str | bytes, *, appended: bool = False, repeated
         line = f"line {mark.line + 1}: " if mark else ""
         raise InputError(f"{line}invalid YAML: {', '.join(filter(None, (error.context, error.problem)))}") from error
     except ReaderError as error:
-        raise InputError(f"line {line_at(encoded, error.position)}: invalid YAML: {error.reason}") from error
+        problem = f"line {line_at(encoded, error.position)}: invalid YAML: {error.reason}"
+        raise InputError(f"{problem}; expected text, so unpack any archive other than gzip first") from error
 
 
 def _within_limits(events: Iterable[yaml.Event]) -> Iterator[yaml.Event]:

@@ -81,7 +81,7 @@ def test_foreign_yaml_may_have_aliases_empty_documents_and_odd_dates():
         ("a: &a [*a]", r"line 2: the alias \*a refers to itself"),
         ("a: *b", "line 2: invalid YAML: found undefined alias"),
         ("a: !!int x", "invalid YAML"),
-        ("a: \0", "invalid YAML"),
+        ("PK\3\4", "invalid YAML: control characters are not allowed; expected text, so unpack any archive"),
     ],
     ids=["aliases", "brackets", "a chain of aliases", "a cycle", "no anchor", "a tag", "a zero byte"],
 )
