@@ -16,7 +16,7 @@ SUITE = """
 import logging, subprocess, sys, threading
 import flask, pytest
 from hypothesis import given, settings, strategies
-from bayplan.services.logs import LogFormat, LogLevel, set_up_logging
+from bayplan.logs import LogFormat, LogLevel, set_up_logging
 from controlplane.processes import RunSandbox
 from controlplane.waiting import wait_until
 from sources.runtime import Health, supervise
