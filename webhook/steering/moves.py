@@ -59,7 +59,8 @@ class OpenMoves:
     def avoidance(self, workload: str) -> Avoidance | None:
         """Return the nodes that the descheduler has lately told a workload's new pods to avoid."""
         avoided = self._avoided
-        return avoided.services.get(workload) if self.watch.server_time.now() < avoided.until and self.steers else None
+        is_valid = self.watch.server_time.latest() < avoided.until
+        return avoided.services.get(workload) if is_valid and self.steers else None
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations of the replica's Lease. The descheduler waits for them before it begins a move."""
