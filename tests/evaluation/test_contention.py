@@ -108,12 +108,11 @@ def test_with_counters_and_objectives_it_beats_stock_where_pods_have_room_to_mov
     assert paired(results.where(variant=PROTECTING), results.where(variant="stock"), "compliance").mean > 0
 
 
-def test_with_counters_and_objectives_it_beats_stock_on_100_full_nodes_and_is_no_worse_on_8():
-    small, large = (
-        paired(results.where(variant=PROTECTING), results.where(variant="stock"), "compliance")
-        for results in (load(EXPERIMENTS["overload-8"]), load(EXPERIMENTS["overload-100"]))
-    )
+@pytest.mark.parametrize("experiment", ["overload-8", "overload-100"])
+def test_with_counters_and_objectives_it_beats_stock_in_a_full_cluster(experiment):
+    results = load(EXPERIMENTS[experiment])
 
-    assert small.mean > 0
-    assert large.mean > 0
-    assert large.excludes_zero
+    gain = paired(results.where(variant=PROTECTING), results.where(variant="stock"), "compliance")
+
+    assert gain.mean > 0
+    assert gain.excludes_zero

@@ -42,7 +42,7 @@ def _experiment(
 EXPERIMENTS: Final = (
     _experiment("overload-1", "overload", ("stock", "buoyancy", *SOFT_LIMITS), nodes=1, seeds=20),
     _experiment("windows-8", "overload", SOFT_LIMITS, nodes=8, seeds=8),
-    _experiment("overload-8", "overload", _IN_CLUSTERS, nodes=8, seeds=20, more_seeds=780),
+    _experiment("overload-8", "overload", _IN_CLUSTERS, nodes=8, seeds=20, more_seeds=430),
     _experiment("overload-100", "overload", _IN_CLUSTERS, nodes=100, seeds=4, more_seeds=4),
     _experiment("room-8", "room", ("stock", "buoyancy", "oracle", PROTECTING), nodes=8, seeds=20),
     _experiment("room-100", "room", ("stock", "oracle", PROTECTING), nodes=100, seeds=3),
