@@ -82,13 +82,14 @@ def move(record: Mapping[str, Any]) -> RecordedMove:
 class GroundTruth:
     """The cluster's true state, `at` seconds into the scenario.
 
-    `demand` is each node's CPU demand as a fraction of capacity. `slowest` is the highest p99 latency of a frontend
-    pod. `free` is the total number of unrequested cores.
+    `demand` is each node's CPU demand as a fraction of capacity, and `pods` is its number of running pods. `slowest` is
+    the highest p99 latency of a frontend pod. `free` is the total number of unrequested cores.
     """
 
     at: float
     waiting: tuple[str, ...]
     demand: Mapping[str, float]
+    pods: Mapping[str, int]
     slowest: float
     free: float
 
@@ -144,6 +145,7 @@ def read_ground_truth(cluster: SimulatedCluster, *, began: float) -> GroundTruth
         at=cluster.clock.monotonic() - began,
         waiting=tuple(raw["metadata"]["name"] for raw in raws if not raw["spec"].get("nodeName")),
         demand={node: nodes[node].cpu if node in nodes else 0.0 for node in NODES},
+        pods={node: sum(pod.node == node for pod in pods) for node in NODES},
         slowest=max(latencies, default=0.0),
         free=len(NODES) * cluster.machine.cores - requested,
     )

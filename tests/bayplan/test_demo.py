@@ -7,10 +7,13 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from rich.console import Console
 
 from bayplan.cli import main
+from bayplan.demo import render_progress
 from bayplan.exits import Exit
 from simulator.story import scenario
+from simulator.story.observations import GroundTruth
 from simulator.story.results import scenario_assertions
 from simulator.story.run import ScenarioRun
 from tests.pages import recording_in
@@ -24,6 +27,15 @@ def words_of(line):
 def readme_sample():
     (sample,) = re.findall(r"(?s)```text\n(.*?)```", (Path(__file__).parents[2] / "README.md").read_text())
     return [words_of(line) for line in sample.splitlines()]
+
+
+def test_a_terminal_shows_each_nodes_pods_and_demand():
+    moment = GroundTruth(at=60, waiting=("big",), demand={"node-1": 0.5}, pods={"node-1": 7}, slowest=0.2, free=1)
+    terminal = Console(width=100, record=True)
+
+    terminal.print(render_progress("title", moment, ["an event"], height=40))
+
+    assert re.search(r"node-1 +7 .*50%", terminal.export_text())
 
 
 @pytest.mark.timeout(600)

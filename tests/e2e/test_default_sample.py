@@ -104,7 +104,7 @@ def test_replacement_is_nominated_to_its_node_but_no_pod_outside_enforce(placing
 
 def test_without_the_right_a_replacement_finds_its_node_in_a_later_sample(placing: Placing) -> None:
     scene = placing.scene
-    extender, checked = start_cluster(placing)
+    extender, checked = start_cluster(placing, scheduler_flags=FULL_BACKOFF)
 
     replace_pod(scene, important(placing), extender=extender, destination=checked)
 
