@@ -43,7 +43,6 @@ class LazyGroup(click.Group):
         return list(self.table)
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:  # noqa: ARG002  # click's signature
-        """Import and return the named command."""
         lazy = self.table.get(cmd_name)
         if lazy is None:
             return None

@@ -167,7 +167,6 @@ def _kubeconfig_option[Command: Callable[..., Any]](
 
 
 def kube_context() -> str | None:
-    """Return the running command's `--context`."""
     ctx = click.get_current_context(silent=True)
     return None if ctx is None else ctx.meta.get(_CONTEXT)
 

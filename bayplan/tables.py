@@ -38,7 +38,6 @@ class FilteredConsole(Console):
         super().__init__(file=cast("IO[str]", _StandardOutput()), highlight=False, emoji=False, width=width)
 
     def print(self, *objects: Any, **options: Any) -> None:  # noqa: ANN401  # rich's own
-        """Print as rich does."""
         super().print(*map(_as_one_line, objects), **options)
 
     def render(self, renderable: RenderableType, options: ConsoleOptions | None = None) -> Iterable[Segment]:

@@ -50,7 +50,6 @@ class LogHandler(logging.StreamHandler[TextIO]):
     """Writes log lines without running into the progress line."""
 
     def emit(self, record: logging.LogRecord) -> None:
-        """Write one record."""
         with _PROGRESS.hidden():
             super().emit(record)
 

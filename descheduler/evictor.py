@@ -290,7 +290,6 @@ class RecordingEvictor:
         self._api = api
 
     def evict(self, pod: Pod) -> EvictionAnswer:
-        """Read the pod, and answer whether it would have been evicted."""
         return recheck_pod(self._api, pod) or EvictionAnswer(AnswerKind.OBSERVED)
 
 
@@ -385,5 +384,4 @@ def recorded_pod_runs(api: KubeApi, record: EvictionRecord) -> bool | None:
 
 
 def pod_path(pod: Pod) -> str:
-    """Return the API path of a pod."""
     return f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}"

@@ -52,16 +52,13 @@ class PodAndNodeCache:
         self._lock = threading.Lock()
 
     def pod(self, uid: str) -> Pod | None:
-        """Return the bound pod with this UID, or None."""
         resident = self._residents.get(uid)
         return None if resident is None else resident.pod
 
     def waits(self, uid: str) -> bool:
-        """Return whether a pod is known to be pending."""
         return uid in self._pending
 
     def waiter(self, uid: str) -> Pod | None:
-        """Return the pending pod with this UID, or None."""
         return self._pending.get(uid)
 
     def refused_at(self, uid: str) -> float | None:
@@ -73,7 +70,6 @@ class PodAndNodeCache:
         return [*map(self._residents.get, uids)]
 
     def pods(self) -> list[Pod]:
-        """Return all bound pods."""
         with self._lock:
             return [resident.pod for resident in self._residents.values()]
 
@@ -83,7 +79,6 @@ class PodAndNodeCache:
             return [resident for resident in self._residents.values() if resident.pod.node in nodes]
 
     def pending(self) -> list[Pod]:
-        """Return all pending pods."""
         with self._lock:
             return [*self._pending.values()]
 
@@ -118,7 +113,6 @@ class PodAndNodeCache:
             return None
 
     def remove(self, uid: str, *, now: float) -> str | None:
-        """Forget a deleted pod; return its node."""
         with self._lock:
             self._forget_waiter(uid)
             return self._leave(uid, now)
@@ -232,7 +226,6 @@ class RecordCache:
         self._by_owner: dict[WorkloadRef, Records] = {}
 
     def put(self, record: EvictionRecord) -> None:
-        """Store a new or changed record."""
         before = self._by_name.get(record.name)
         self._by_name[record.name] = record
         # One assignment per owner: a reader that briefly missed the record would let the pod back onto its node.
@@ -242,7 +235,6 @@ class RecordCache:
             self._part(before, _owners(before) - _owners(record))
 
     def remove(self, name: str) -> None:
-        """Forget a record that was deleted."""
         record = self._by_name.pop(name, None)
         if record is not None:
             self._part(record, _owners(record))
@@ -266,7 +258,6 @@ class RecordCache:
         return found
 
     def all(self) -> Records:
-        """Return every record."""
         return tuple(self._by_name.values())
 
 
@@ -319,7 +310,6 @@ class ReportCache:
         self.listeners: list[Callable[[ReportStatus], None]] = []
 
     def put(self, status: ReportStatus) -> None:
-        """Record a new or changed report."""
         self.status = status
         for listener in self.listeners:
             listener(status)
@@ -379,7 +369,6 @@ class CompiledPolicy:
 
     @staticmethod
     def of(policy: Policy, *, digest: str, own_namespace: str) -> CompiledPolicy:
-        """Compile a policy."""
         decode = decode_lean_pod_with_protections if policy.consolidates else decode_lean_pod
         return CompiledPolicy(policy, digest, PodScope.under(policy, own_namespace), decode)
 

@@ -40,7 +40,6 @@ class Gauges(Collector):
         self._totals = TotalsCollector()
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the current metrics."""
         for group in self.groups():
             yield from group()
 

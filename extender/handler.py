@@ -67,9 +67,7 @@ class NodeScoreSource(Protocol):
     """The part of `NodeScoreCache` that the handler uses."""
 
     @property
-    def ratings(self) -> Ratings:
-        """Return the ratings of all nodes."""
-        ...
+    def ratings(self) -> Ratings: ...
 
     @property
     def lines(self) -> Mapping[str, str]:
@@ -81,9 +79,7 @@ class NodeScoreSource(Protocol):
         """Return the table in which the scores of packed node names are looked up."""
         ...
 
-    def standing(self, node: str) -> NodeStanding | None:
-        """Return a node's scores, or None if it is unknown."""
-        ...
+    def standing(self, node: str) -> NodeStanding | None: ...
 
     def option(self, node: str, victims: Victims) -> PreemptionOption:
         """Return a node as a candidate for preemption."""

@@ -79,7 +79,6 @@ class WatchDispatcher:
     election: SchedulerLease | None = None
 
     def __call__(self, change: ObjectChange) -> None:
-        """Apply one watch event."""
         if change.kind == cluster.PODS:
             self._pod(change.before, change.after)
         elif change.kind == cluster.NODES:

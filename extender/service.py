@@ -150,7 +150,6 @@ class ExtenderService:
         self._draining.set()
 
     def stop(self, *, within: float = 1.0) -> None:
-        """End all tasks."""
         self._draining.set()
         self._background.stop(within=within)
         self._poller.sources.close()

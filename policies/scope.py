@@ -310,7 +310,6 @@ def uses_enrolment(cluster: Cluster, policy: Policy) -> bool:
 
 
 def is_unbound(pod: Pod) -> bool:
-    """Return whether a pod has no node."""
     return pod.node is None
 
 
@@ -437,5 +436,4 @@ def nodes_with_series(history: SignalHistory) -> frozenset[str]:
 
 
 def live_workload(pod: Pod) -> str | None:
-    """Return the name of a pod's workload, or None if the pod has ended."""
     return None if pod.ended else workload_of(pod)

@@ -35,7 +35,6 @@ _RENEW_SECONDS: Final = 2.0
 
 
 def node(name: str, *, cores: int = 16, gigabytes: int = 64) -> Raw:
-    """Return the manifest of a Ready node."""
     room = {"cpu": str(cores), "memory": f"{gigabytes}Gi", "pods": "110"}
     return {
         "apiVersion": "v1",
@@ -205,7 +204,6 @@ class SimulatedCluster:
         self._renewal_due = self.clock.monotonic() if running else math.inf
 
     def run(self, seconds: float) -> None:
-        """Run the cluster for `seconds` of virtual time."""
         ends = self.clock.monotonic() + seconds
         while (left := ends - self.clock.monotonic()) > 0:
             self.step()

@@ -94,7 +94,6 @@ class DemandModel:
     idle: Profile = Profile(cores=0.0, cache=0.0, bandwidth=0.0)
 
     def of(self, pod: str, app: str, moment: float) -> Profile:
-        """Return a pod's demand at `moment` (Unix seconds)."""
         usual = self.profiles.get(app, self.idle)
         more = self.surges.get(pod, self.idle)
         factor = demand_oscillation(pod, moment, share=usual.sways)
@@ -141,7 +140,6 @@ def _period_and_phase(pod: str) -> tuple[float, float]:
 
 
 def contention(demands: list[Profile], machine: Machine) -> NodeDemand:
-    """Return the contention of a node whose pods have these demands."""
     return NodeDemand(
         cpu=sum(demand.cores for demand in demands) / machine.cores,
         cache=sum(demand.cache for demand in demands) / machine.cache,

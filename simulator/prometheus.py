@@ -170,7 +170,6 @@ class Scraper:
         return np.array([scrape.at for scrape in scrapes]), [*columns], values
 
     def silence(self, node: str, seconds: float) -> None:
-        """Drop a node's samples for `seconds`."""
         self.silent[node] = max(self.silent.get(node, 0.0), self.server.clock.now() + seconds)
 
     def _scrape(self) -> None:
@@ -253,7 +252,6 @@ def _cpu_usage(shared: SharedCpu, wants: Floats, *, node: Samples, pod: Samples)
 
 
 def contentions(pods: list[RunningPod], demands: list[Profile], machine: Machine) -> dict[str, NodeDemand]:
-    """Return the contention of each node that has pods."""
     by_node: dict[str, list[Profile]] = {}
     for pod, demand in zip(pods, demands, strict=True):
         by_node.setdefault(pod.node, []).append(demand)
@@ -285,7 +283,6 @@ class SimulatedPrometheus:
         return None
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Evaluate an instant query."""
         lately = _LATELY.search(query)
         if lately is not None:
             return self._places(at, float(lately[1]))
@@ -296,7 +293,6 @@ class SimulatedPrometheus:
         return self._evaluate(query, np.array([at]))
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Evaluate a range query."""
         count = round((span.end - span.start) / span.step) + 1
         return self._evaluate(query, span.start + span.step * np.arange(count, dtype=np.float64))
 

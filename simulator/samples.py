@@ -62,7 +62,6 @@ class RunningPods:
         self._known: dict[str, RunningPod | None] = {}  # by resource version
 
     def of(self, pods: Iterable[Raw]) -> list[RunningPod]:
-        """Return the pods in phase Running, in the order given."""
         before = self._known
         self._known = {
             version: before[version] if version in before else _if_running(raw)

@@ -140,7 +140,6 @@ class SimulatedExtender:
             self.service.step()
 
     def close(self) -> None:
-        """Stop the service."""
         self.service.stop()
 
     def _open(self, opening: SignalSourceConfig) -> Sources:
@@ -269,7 +268,6 @@ class PacedSolver:
 
     @property
     def name(self) -> str:
-        """Return the name of the solver."""
         return self.solver.name
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
@@ -295,5 +293,4 @@ class PacedSolver:
         return share, replace(options, deterministic=self.effort * share, time_limit=_SOLVE_TIME_LIMIT)
 
     def close(self) -> None:
-        """Close the wrapped solver."""
         self.solver.close()

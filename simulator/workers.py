@@ -42,7 +42,6 @@ class InProcessWorker:
         return _transferred(reply)
 
     def close(self) -> None:
-        """Forget the worker's state."""
         self._respond = None
 
 

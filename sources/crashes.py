@@ -47,7 +47,6 @@ class Crash:
 
     @classmethod
     def of(cls, task: str, exception: BaseException) -> Self:
-        """Describe an exception that ended a task."""
         error = type(exception).__name__
         if place := _innermost_own_line(exception):
             error += f" in {place}"
@@ -60,7 +59,6 @@ class Crash:
         return cls(task=str(fields["task"]), error=str(fields["error"]), message=str(fields.get("message", "")))
 
     def as_json(self, *, with_message: bool) -> dict[str, str]:
-        """Return the crash as a JSON object."""
         public = {"task": self.task, "error": self.error}
         return public | {"message": self.message} if with_message else public
 

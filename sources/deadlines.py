@@ -80,5 +80,4 @@ class _BoundedConnection(HTTPConnection):
 
 
 def enforce_deadlines(manager: urllib3.PoolManager) -> urllib3.PoolManager:
-    """Make all pools of a urllib3 `PoolManager` enforce deadlines, and return the manager."""
     return extend_connections(manager, _BoundedConnection, schemes=("http", "https"))

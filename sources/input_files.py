@@ -82,7 +82,6 @@ def _too_large(limit: int) -> InputError:
 
 
 def line_at(content: bytes, offset: int) -> int:
-    """Return the number of the line that holds a byte."""
     return content.count(b"\n", 0, offset) + 1
 
 

@@ -58,7 +58,6 @@ class PolicyFile:
 
     @property
     def current(self) -> LoadedPolicy:
-        """The active policy."""
         return self._current
 
     @property
@@ -92,7 +91,6 @@ class PolicyFile:
         return self._accept(content, self._as_followed(loaded))
 
     def run(self, stop: threading.Event) -> None:
-        """Poll until `stop` is set."""
         while not stop.wait(POLL_EVERY):
             self.poll()
 

@@ -40,9 +40,7 @@ class WorkerTimeoutError(WorkerError):
 class StopFlag(Protocol):
     """A cancellation flag, such as a `threading.Event`."""
 
-    def is_set(self) -> bool:
-        """Return whether to stop waiting."""
-        ...
+    def is_set(self) -> bool: ...
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,9 +57,7 @@ class WorkerHandle(Protocol):
         """Send the messages and return the worker's next reply."""
         ...
 
-    def close(self) -> None:
-        """End the worker."""
-        ...
+    def close(self) -> None: ...
 
 
 class Worker:
@@ -81,7 +77,6 @@ class Worker:
 
     @property
     def pid(self) -> int:
-        """Return the process ID."""
         return self._process.pid
 
     def request(self, messages: Iterable[object] = (), *, timeout: float, stop: StopFlag | None = None) -> Any:  # noqa: ANN401  # each worker has its own replies
@@ -162,7 +157,6 @@ class _ParentConnection(Connection):
         self._reported = METER.total
 
     def send(self, obj: object) -> None:
-        """Send a reply."""
         total = METER.total
         message = io.BytesIO()
         pickle.dump(obj, message)

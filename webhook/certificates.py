@@ -99,7 +99,6 @@ def read_identity(certificate: bytes, key: bytes, authority: bytes | None = None
 
 
 def split_bundle(bundle: bytes) -> list[bytes]:
-    """Return the certificates of a PEM bundle."""
     return [block + b"\n" for block in _BLOCK.findall(bundle)]
 
 

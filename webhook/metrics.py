@@ -39,7 +39,6 @@ class StateCollector:
         self._is_ready = is_ready
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the present values."""
         yield GaugeMetricFamily("bayplan_webhook_ready", "1 if the replica is ready.", value=self._is_ready())
         writes = CounterMetricFamily("bayplan_webhook_failed_writes", "Failed writes to the cluster.", labels=("path",))
         writes.add_metric((self._path,), self._reviewer.failed_writes)

@@ -78,7 +78,6 @@ class WebhookService:
         return self._policy.current.hash
 
     def start(self) -> None:
-        """Start the background threads."""
         self._reviewer.watch.start(self._stop)
         self._supervise("policy", self._policy.run)
         self._supervise("certificates", partial(self._keep, "certificate", self._certificates.refresh))

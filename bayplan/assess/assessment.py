@@ -165,7 +165,6 @@ class _Assessor:
         return with_prometheus(policy, url=url) if url and chosen.origin is Origin.PRESET else policy
 
     def assess(self, past: float) -> Assessment:
-        """Run all steps."""
         inputs = self._inputs
         cluster = self._cluster
         has_all_pods = not self._inputs.partial

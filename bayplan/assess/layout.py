@@ -99,7 +99,6 @@ class LayoutChoice:
         return scheduler_files(self.platform.control_plane, all_nodes=self.all_nodes)
 
     def as_json(self) -> dict[str, Any]:
-        """Return the choice as a JSON object."""
         facts = {"kubernetes": self.version or None, "managedBy": self.managed_by}
         remarks = {"warnings": [*self.warnings], "autoscalers": [*self.autoscalers.settings]}
         return {"name": self.name.value, "why": self.why, **facts, **remarks}

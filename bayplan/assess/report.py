@@ -21,7 +21,6 @@ _OPEN_DETAILS: Final = 4
 
 
 def render_report(assessment: Assessment, *, policy: str, commands: list[str], values: str | None = None) -> str:
-    """Return the whole document."""
     steps = "\n".join(text(locate_files(command)) for command in commands)
     advised = f"<p>The values:</p><pre>{escape(values)}</pre>" if values else ""
     if not assessment.judged_by.installed:

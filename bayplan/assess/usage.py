@@ -68,7 +68,6 @@ class NodeRequests:
 
 
 def sum_requests(view: ClusterIndex, nodes: Sequence[str], *, has_all_pods: bool) -> Mapping[str, NodeRequests]:
-    """Return the requests on some nodes, by resource."""
     found = {}
     for resource in RESOURCES:
         allocatable = np.array([capacity(view.cluster.nodes[node], resource) for node in nodes])

@@ -46,7 +46,6 @@ class ChosenPolicy:
 
     @property
     def policy(self) -> Policy:
-        """The policy itself."""
         return self.loaded.policy
 
     @property
@@ -62,7 +61,6 @@ class ChosenPolicy:
         }[self.origin]
 
     def as_json(self) -> dict[str, str]:
-        """Return the origin, name and hash."""
         return {"origin": self.origin.value, "name": self.name, "hash": self.loaded.hash}
 
     def announce(self) -> None:

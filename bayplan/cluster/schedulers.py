@@ -27,7 +27,6 @@ class FoundScheduler:
         return f"{self.name} ({format_count(self.pods, 'pod')})"
 
     def as_json(self) -> dict[str, Any]:
-        """Return the scheduler as a JSON object."""
         return {"name": self.name, "pods": self.pods, "atAdmission": self.at_admission}
 
 

@@ -69,7 +69,6 @@ class DoctorResult:
         return Exit.UNCHECKED if Severity.UNCHECKED in states else Exit.OK
 
     def as_json(self) -> dict[str, Any]:
-        """Return the diagnosis as a JSON object."""
         findings = [
             {"check": name, "severity": finding.severity.value, "seen": finding.seen, "fix": self._fix(finding)}
             for name, finding in self.findings

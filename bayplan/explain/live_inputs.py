@@ -397,7 +397,6 @@ class LiveInputs(LiveSources):
         return next((plan for plan in plans if not plan.phase.ended and not plan.observing), None)
 
     def plan(self, name: str) -> Plan | None:
-        """Return a plan, if it exists."""
         return PlanStore(self._api, namespace=self.namespace, clock=SystemClock()).read(name)
 
     def _get(self, subject: str, path: str, **query: str) -> Json:

@@ -35,7 +35,6 @@ _EXPIRY: Final = "Events expire, by default after an hour"
 
 
 def choose_workload(cluster: Cluster, namespace: str, name: str, *, kind: str | None) -> WorkloadRef:
-    """Return the one workload that the command line names."""
     refs = sorted(ref for ref in cluster.workloads if (ref.namespace, ref.name) == (namespace, name))
     refs = [ref for ref in refs if kind is None or ref.kind.lower() == kind.lower()]
     if not refs:

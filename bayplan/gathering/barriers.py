@@ -33,7 +33,6 @@ class Target:
 
     @property
     def pod_selector(self) -> Raw:
-        """A label selector for all of the Service's pods."""
         return {"matchLabels": (self.service.spec or {}).get("selector")}
 
     def new_object(self, api_version: str, kind: str, spec: Raw, *, name: str = REMEDY_NAME) -> Raw:

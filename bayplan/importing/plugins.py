@@ -114,7 +114,6 @@ def _condition(condition: Settings) -> Raw:
 
 
 def percentages(args: Settings, key: str) -> Raw:
-    """Return a required mapping of resources to percentages."""
     given = args.get(key, dict) or {}
     for name, value in given.items():
         if isinstance(value, bool) or not isinstance(value, int | float):

@@ -106,7 +106,6 @@ class Settings:
         return {to or key: value}
 
     def unread(self) -> list[str]:
-        """Return the keys that were not read."""
         return [key for key in self.values if key not in self._read]
 
     def _unknown(self) -> Iterable[tuple[str, str]]:

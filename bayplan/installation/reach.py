@@ -41,7 +41,6 @@ class Reach:
         return self.observing or not (self.enforced or self.drained)
 
     def admits_moves(self, namespace: str) -> bool:
-        """Return whether pods may be moved in a namespace."""
         return not self.observing and namespace not in self.protected and bool({namespace, EVERYWHERE} & self.enforced)
 
     def admits_drains(self, namespace: str) -> bool:

@@ -126,7 +126,6 @@ class InstalledContainer:
         return str(values[-1])
 
     def config_map_of(self, path: str) -> tuple[str, str] | None:
-        """Return the ConfigMap and key that are mounted at a path."""
         volumes = {volume["name"]: volume.get("configMap") for volume in self.pod_spec.get("volumes", ())}
         for mount in sorted(self.spec.get("volumeMounts", ()), key=lambda mount: -len(mount["mountPath"])):
             if PurePosixPath(path).is_relative_to(mount["mountPath"]):
@@ -201,7 +200,6 @@ class InstallationReader:
         return found is not None and _PARENT in (found["metadata"].get("annotations") or {})
 
     def containers_of(self, *services: str) -> list[InstalledContainer]:
-        """Return the containers that run the given services."""
         return [container for container in self.containers if container.service in services]
 
     def accounts_of(self, service: str) -> list[str]:
@@ -352,7 +350,6 @@ class InstallationReader:
 
     @property
     def policy(self) -> Policy:
-        """The installed policy."""
         return self.loaded.policy
 
     @cached_property

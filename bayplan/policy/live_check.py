@@ -136,7 +136,6 @@ def exit_code(report: ClusterReport) -> Exit:
 
 
 def as_json(report: ClusterReport) -> dict[str, Any]:
-    """Return the report as a JSON object."""
     messages = _messages(report)
     return {
         "ok": not messages["error"],

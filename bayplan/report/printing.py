@@ -106,7 +106,6 @@ def _in_two_lines(measure: Measure) -> tuple[str, str]:
 
 
 def report_html(period: Period, history: MoveHistory | None = None) -> str:
-    """Return the whole document."""
     parts = [_balance_html(period, balance, history) for balance in period.balances]
     if method := " ".join(_method(period)):
         parts.append(f"<p>{prose(method)}</p>")

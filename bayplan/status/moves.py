@@ -35,7 +35,6 @@ def describe_moves(records: Sequence[EvictionRecord], *, acting: bool = False) -
 
 
 def describe_plan(plan: Plan) -> dict[str, Any]:
-    """Return the progress of an active plan."""
     done = plan.progress.placed + plan.progress.moved + plan.progress.evicted
     return {
         "name": plan.name,

@@ -273,7 +273,6 @@ def _write_page(html: Path, pages: Sequence[PageRecorder], report: TrialReport) 
 
 
 def _run(trial: Trial, name: str, *, page: PageRecorder | None, stop: Event) -> None:
-    """Run a trial to its end."""
     clock = trial.cluster.clock
     began = clock.monotonic()
     with progress(name) as task:

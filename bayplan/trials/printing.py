@@ -84,7 +84,6 @@ class TrialReport:
         return len(self.outcomes) > 1
 
     def settings(self) -> dict[str, tuple[object, object]]:
-        """Return the settings in which the policies differ."""
         policies = [outcome.policy for outcome in self.outcomes if outcome.policy is not None]
         return changed_settings(*policies) if len(policies) > 1 else {}
 

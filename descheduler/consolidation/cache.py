@@ -213,7 +213,6 @@ def _may_pass(answer: Consolidation) -> bool:
 
 
 def summarize(answer: Consolidation) -> str:
-    """Return an answer in one line."""
     if answer.failure:
         return f"the search for nodes to empty failed: {answer.failure}"
     if not answer.nodes:

@@ -106,5 +106,4 @@ def _gain_as_dict(gain: PinGain) -> dict[str, Any]:
 
 
 def pin_as_dict(pin: Pin) -> dict[str, Any]:
-    """Return a pin as JSON."""
     return {"pod": pin.pod, "rail": pin.check, "message": pin.message, "lasting": pin.lasting}

@@ -60,7 +60,6 @@ class PosedConsolidation:
 
 
 def intent_of(survey: Survey) -> Intent:
-    """Return the intent of a survey's moves."""
     return replace(CONSOLIDATE, needs_signals=survey.load.in_force)
 
 

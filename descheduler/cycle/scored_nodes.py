@@ -22,7 +22,6 @@ class ScoredNodes:
 
     @staticmethod
     def of(state: CycleState, loaded: LoadedPolicy, *, at: float) -> ScoredNodes:
-        """Return a cycle's scores."""
         standings = state.standings or state.with_standings({}).standings
         return ScoredNodes(at=at, loaded=loaded, nodes=state.cluster.nodes, standings=standings)
 

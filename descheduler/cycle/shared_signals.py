@@ -27,7 +27,6 @@ class SharedSignals:
         self._demanded = self.shares = False
 
     def cluster(self) -> Cluster | None:
-        """Return the cluster of the offered state, if there is one."""
         return offered[0].cluster if (offered := self.offered) else None
 
     def await_decision(self) -> None:

@@ -262,7 +262,6 @@ class CycleState:
         return replace(self, history=replace(self.history, resources=resources)) if past else self
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> CycleState:
-        """Return the state with these records updated."""
         return replace(self, record_list=replace(self.record_list, records=self.record_list.records.updated(changed)))
 
 

@@ -181,7 +181,6 @@ class WatchingClusterReader(WatchedClusters):
     _followed: IncrementalPlanView | None = field(default=None, init=False)
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:  # noqa: ARG002  # a watch needs no relist
-        """Return the watch's cached cluster."""
         return self.watch.snapshot()
 
     @contextmanager

@@ -89,7 +89,6 @@ class PlanMetrics:
         )
 
     def ended(self, plan: Plan, *, outcome: str, word: str) -> None:
-        """Count a finished plan."""
         self.plans.labels(plan.trigger, outcome).inc()
         if word:
             self.ends.labels(word).inc()

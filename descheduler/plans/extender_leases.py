@@ -90,7 +90,6 @@ class Replicas:
         return None
 
     def live(self) -> tuple[ObservedLease, ...]:
-        """Return the live replicas, sorted by name."""
         now = self._clock.monotonic()
         with self._lock:
             seen = sorted(self._seen.values(), key=lambda lease: lease.name)

@@ -98,7 +98,6 @@ FAILED = PlanEnd(
 
 
 def aborted(stop_reason: StopReason) -> PlanEnd:
-    """Return the `PlanEnd` of a plan that is aborted for this reason."""
     return PlanEnd(
         phase=PlanPhase.ABORTED, word=stop_reason.word, reason=stop_reason.reason, overtaken=stop_reason.overtaken
     )
@@ -138,7 +137,6 @@ class PlanStatusWriter:
         self._mark(PlanCondition(kind=kind, met=True, reason=word, message=message, at=self._deps.reader.now()))
 
     def unmet(self, kind: str, stop_reason: StopReason) -> None:
-        """Set a condition to false, with the reason."""
         at = self._deps.reader.now()
         self._mark(PlanCondition(kind=kind, met=False, reason=stop_reason.word, message=stop_reason.reason, at=at))
 
@@ -179,7 +177,6 @@ def log_entries(plan: Plan) -> None:
 
 
 def start_events(plan: Plan, namespace: str, *, unlisted: Sequence[str] = ()) -> Iterator[Notice]:
-    """Yield the events for a plan that is installed or observed."""
     verb = "would " if plan.observing else ""
     grown = f"resize {plan.resizes}, " if plan.resizes else ""
     moves = sum(entry.action is PlanAction.MOVE for entry in plan.entries)
@@ -215,7 +212,6 @@ def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: s
 
 
 def end_events(plan: Plan, namespace: str, evicted: Iterable[PlanEntry] = ()) -> Iterator[Notice]:
-    """Yield the events for a plan that has ended."""
     warns = plan.phase is not PlanPhase.COMPLETED
     words = plan.reason or str(plan.phase)
     yield _about_plan(plan, namespace, _REASONS[plan.phase], words, warns=warns)

@@ -31,7 +31,6 @@ class SearchPace:
         return bool(pods) and pods <= self._tried
 
     def is_due(self, pods: AbstractSet[str], *, now: float) -> bool:
-        """Return whether to search for these pods now."""
         return now >= (self._again_at if self.has_tried(pods) else self._new_at)
 
     def begin(self, pods: AbstractSet[str], *, now: float) -> None:

@@ -337,7 +337,6 @@ def _solver_lines(computed: ComputedPlan, verdict: PendingExplanation | None) ->
 
 
 def plans_as_json(plans: Iterable[Plan]) -> str:
-    """Return plans as a JSON list, in the given order."""
     return json.dumps([plan_as_dict(plan) for plan in plans], indent=2)
 
 
@@ -361,7 +360,6 @@ def print_plans(plans: Collection[Plan], console: Console) -> None:
 
 
 def print_plan(plan: Plan, console: Console) -> None:
-    """Print one plan with its steps and progress."""
     print_plans((plan,), console)
     table = _table("action", *map(wrapping_column, ("pod", "from", "to", "why")))
     for entry in plan.entries:
@@ -380,7 +378,6 @@ def wrapping_column(header: str) -> Column:
 
 
 def plan_as_dict(plan: Plan) -> dict[str, Any]:
-    """Return a plan as a JSON-serialisable dict."""
     status = encode_plan_status(plan)
     return {
         "name": plan.name,

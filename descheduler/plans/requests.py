@@ -107,7 +107,6 @@ class PlanRequestQueue:
 
     @property
     def waits(self) -> bool:
-        """Whether a request is queued."""
         return bool(self._waiting)
 
     def in_order(self) -> list[PlanRequest]:
@@ -192,7 +191,6 @@ class PlanRequestQueue:
         self.computing = ""
 
     def cancel(self) -> None:
-        """Cancel the running solve."""
         self._cancelled.set()
 
     def cancel_background(self) -> None:

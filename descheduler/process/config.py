@@ -27,9 +27,7 @@ class PolicySource(Protocol):
     """The source of the policy, which may change while the process runs."""
 
     @property
-    def current(self) -> LoadedPolicy:
-        """The active policy."""
-        ...
+    def current(self) -> LoadedPolicy: ...
 
     @property
     def trouble(self) -> str | None:

@@ -91,7 +91,6 @@ def print_table(result: CycleResult, console: Console) -> None:
 
 
 def print_planned(planned: PlanningResult, console: Console) -> None:
-    """Print the result of the planning attempt."""
     if planned.plan is not None:
         from descheduler.plans import printing  # noqa: PLC0415  # a run without plans does not load the planner
 

@@ -338,7 +338,6 @@ class Process:
         return scored.describe(now=self.setting.clock.monotonic())
 
     def exposition(self) -> bytes:
-        """Return the metrics."""
         changes = self.metrics.policy_changes
         changes.labels("taken").set(self.setting.policy.reloaded)
         changes.labels("refused").set(self.setting.policy.rejected)

@@ -44,7 +44,6 @@ class SignalReaderCache:
         return reader
 
     def close(self) -> None:
-        """Close the reader, if one is open."""
         if self._opened is not None:
             self._opened.reader.close()
             self._opened = None

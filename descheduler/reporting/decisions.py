@@ -412,7 +412,6 @@ class DecisionLogger:
         self._policy_hash: str | None = None
 
     def log(self, result: CycleResult) -> None:
-        """Log a cycle."""
         said = {(_subject_key(line), line.check) for line in result.decisions if line.kind is DecisionKind.REFUSED}
         for line in result.decisions:
             known = (_subject_key(line), line.check) in self._said

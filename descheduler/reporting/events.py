@@ -59,21 +59,18 @@ class Notice:
 
 
 def about_pod(pod: Pod, *, reason: str, message: str, key: str = "") -> Notice:
-    """Return an event notice about a pod."""
     return Notice(
         kind="Pod", namespace=pod.namespace, name=pod.name, uid=pod.uid, reason=reason, message=message, key=key
     )
 
 
 def about_workload(ref: WorkloadRef, uid: str, *, reason: str, message: str, key: str = "") -> Notice:
-    """Return an event notice about a workload."""
     return Notice(
         kind=ref.kind, namespace=ref.namespace, name=ref.name, uid=uid, reason=reason, message=message, key=key
     )
 
 
 def about_node(name: str, uid: str, *, reason: str, message: str, key: str = "") -> Notice:
-    """Return an event notice about a node."""
     return Notice(kind="Node", namespace="", name=name, uid=uid, reason=reason, message=message, key=key)
 
 

@@ -195,7 +195,6 @@ class Metrics:
         self.suspects.set(sum(until > now for until in known.suspects.values()))
 
     def show_holds(self, counts: Mapping[HoldPhase, int]) -> None:
-        """Set the gauge of holds."""
         for phase in HoldPhase:
             self.holds.labels(phase).set(counts.get(phase, 0))
 
@@ -212,5 +211,4 @@ class Metrics:
         self.signal_age.labels(signal).set(float("nan") if age is None else age)
 
     def text(self) -> bytes:
-        """Return the metrics in Prometheus text format."""
         return generate_latest(self.registry)

@@ -311,7 +311,6 @@ def _camel_case(state: State) -> str:
 
 
 def last_plan(plan: Plan) -> dict[str, Any]:
-    """Return the part of the report about one plan."""
     status = encode_plan_status(plan)
     return {
         "name": plan.name,

@@ -201,7 +201,6 @@ class PodClasses:
         return self.of * len(tables.room) + where
 
     def members(self, which: int) -> Ints:
-        """Return the pods of a class."""
         return self.order[self.start[which] : self.start[which + 1]]
 
 

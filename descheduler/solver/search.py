@@ -140,9 +140,7 @@ class Formulation(Protocol):
     """A model with replaceable limits and objective whose solutions decode to plans."""
 
     @property
-    def builder(self) -> ModelBuilder:
-        """The builder that holds the model's proto."""
-        ...
+    def builder(self) -> ModelBuilder: ...
 
     def aim(self, limits: Limits, objective: Sum, where: Ints) -> None:
         """Set the upper limits, the objective to minimise and the starting plan."""

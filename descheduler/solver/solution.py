@@ -99,9 +99,7 @@ class Solution:
 class Stop(Protocol):
     """A cancellation flag, such as a `threading.Event`."""
 
-    def is_set(self) -> bool:
-        """Return whether the solve is cancelled."""
-        ...
+    def is_set(self) -> bool: ...
 
 
 class Solver(Protocol):

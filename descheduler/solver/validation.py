@@ -20,7 +20,6 @@ _Fault = tuple[str, object, str]
 
 
 def all_faults(problem: Problem, options: Options) -> tuple[str, ...]:
-    """Return every error in the problem and the options."""
     return (*faults(problem), *option_faults(options), *_start_faults(problem, options))
 
 

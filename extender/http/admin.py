@@ -201,11 +201,9 @@ class AdminServer:
 
     @property
     def port(self) -> int:
-        """The listening port."""
         return self._server.port
 
     def run(self, stop: threading.Event) -> None:
-        """Serve until `stop` is set."""
         serving = threading.Thread(target=self._server.serve_forever, name="admin-listener", daemon=True)
         serving.start()
         stop.wait()

@@ -159,7 +159,6 @@ class FastPathMiddleware:
     longest: int
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        """Answer one request."""
         verb = self.verbs.get(environ["PATH_INFO"])
         length = environ.get("CONTENT_LENGTH") or ""
         if verb is None or environ["REQUEST_METHOD"] != "POST" or not length.isdecimal() or int(length) > self.longest:

@@ -71,7 +71,6 @@ class PreemptRequest:
 
 
 def read_nodes_request(body: bytes, decode: PodDecoder = decode_lean_pod) -> NodesRequest:
-    """Read a filter or prioritize request."""
     if (packed := _read_packed(body, decode)) is not None:
         return packed
     args = _object(body)
@@ -284,7 +283,6 @@ def _part(raw: object, key: str) -> Mapping[str, Any]:
 
 
 def _names(names: object) -> dict[str, None]:
-    """Return the names as an ordered set."""
     if not isinstance(names, list):
         raise RequestError(f"NodeNames: expected a list of names or null, got {type(names).__name__}")
     try:

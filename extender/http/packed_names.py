@@ -96,7 +96,6 @@ class IndexedNames(PackedNames):
         return None if (ordered[1:] == ordered[:-1]).any() else names
 
     def at(self, positions: Indexes) -> list[str]:
-        """Return the names at some positions."""
         spans = zip(self.starts[positions].tolist(), self.lengths[positions].tolist(), strict=True)
         return [self.text[start : start + length].decode() for start, length in spans]
 
@@ -151,14 +150,12 @@ class NodeTable:
         return bool(self._row)
 
     def rate_all(self, ratings: Ratings) -> None:
-        """Replace the ratings of all nodes."""
         self._scores = np.array([*map(ratings.scores.get, self._row, repeat(UNRATED)), UNRATED], np.int8)
         self._overloaded = np.array([*map(ratings.below.__contains__, self._row), False])
         ranking = ratings.ranking
         self._ranking = None if ranking is None else (ranking, ranking.rows_of([*self._row, ""]))
 
     def rate(self, node: str, *, score: int | None, overloaded: bool) -> None:
-        """Change the rating of one node."""
         if (row := self._row.get(node)) is not None:
             self._scores[row] = UNRATED if score is None else score
             self._overloaded[row] = overloaded

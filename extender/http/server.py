@@ -48,20 +48,15 @@ class ServedApplication(Protocol):
 
     @property
     def app(self) -> Any:  # noqa: ANN401  # any WSGI application
-        """Return the application."""
         ...
 
-    def start(self) -> None:
-        """Start the background tasks."""
-        ...
+    def start(self) -> None: ...
 
     def drain(self) -> None:
         """Start reporting not ready."""
         ...
 
-    def stop(self) -> None:
-        """Stop the background tasks."""
-        ...
+    def stop(self) -> None: ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -31,7 +31,6 @@ class HoldWatch:
         self._reflector = Reflector(api, holds_of(namespace), heard, clock=clock)
 
     def run(self, stop: threading.Event) -> None:
-        """Watch until `stop` is set."""
         while not self._policy.drains.enabled and not stop.wait(_LOOK_EVERY):
             pass
         self._reflector.run(stop)

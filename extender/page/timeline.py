@@ -144,7 +144,6 @@ def _kind(record: EvictionRecord) -> str:
 
 
 def describe_plan(plan: Plan) -> Json:
-    """Return a plan with its steps in order."""
     return {
         "id": plan.name,
         "kind": "plan",

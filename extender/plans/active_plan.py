@@ -43,7 +43,6 @@ class ActivePlan:
 
     @property
     def version(self) -> str | None:
-        """The version of the plan in force."""
         return None if self.obeyed is None else self.obeyed.plan.version
 
     def slot(self, slot: PlanSlot | None, *, now: float) -> None:

@@ -131,7 +131,6 @@ class PlanTracker:
         return self._lock
 
     def plan_view(self, pod: Pod, *, most_held: int, now: float) -> PodPlanView | None:
-        """Return a pod's view of the plan in force, or None without a plan."""
         force = self._force
         if force is None or not self.active_plan.in_force(now):
             return None

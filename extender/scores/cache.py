@@ -157,7 +157,6 @@ class NodeScoreCache:
             computed.by_name[node] = standing
 
     def standing(self, node: str) -> NodeStanding | None:
-        """Return a node's scores, or None if it is unknown."""
         computed = self._computed
         if computed is None:
             return None

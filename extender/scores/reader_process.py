@@ -38,7 +38,6 @@ class ReadServer:
         return self._reader.latest(request.at)
 
     def close(self) -> None:
-        """Close the reader."""
         self._reader.close()
 
 

@@ -33,7 +33,6 @@ class ReservationTracker:
         self._lock = threading.Lock()
 
     def put(self, record: EvictionRecord, *, now: float) -> None:
-        """Note a new or changed eviction record."""
         reservation = Reservation.of(record)
         if reservation is None or now >= reservation.until:
             self.remove(record.name)

@@ -53,7 +53,6 @@ class SiblingTracker:
                 self._lock.notify_all()
 
     def siblings_of(self, pod: Pod, *, now: float) -> Siblings:
-        """Return the other pods of a pod's controller."""
         with self._lock:
             self._expire(now)
             unseen = self._count_unseen(pod)

@@ -48,7 +48,6 @@ class WaitingPods:
         self._lock = threading.Lock()
 
     def of(self, uid: str) -> WaitingPod | None:
-        """Return a pod's record, or None if it has none."""
         return self._pods.get(uid)
 
     def refuse(

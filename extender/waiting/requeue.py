@@ -38,7 +38,6 @@ class OwnPod:
 
     @property
     def path(self) -> str:
-        """Return the pod's API path."""
         return f"/api/v1/namespaces/{self.namespace}/pods/{self.name}"
 
 

@@ -32,7 +32,6 @@ class VetoedPods:
         self._lock = threading.Lock()
 
     def add(self, veto: Veto) -> None:
-        """Remember a veto."""
         with self._lock:
             self._vetoes[veto.pod.uid] = veto
             if len(self._vetoes) > _MOST_PODS:

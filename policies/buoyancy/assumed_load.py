@@ -382,7 +382,6 @@ def _estimate_use(
 
 
 def workloads_by_node(by_node: Mapping[str, Sequence[Pod]]) -> Mapping[str, Sequence[str]]:
-    """Return the workload of each pod on each node."""
     return {node: _workloads_of(pods) for node, pods in by_node.items()}
 
 

@@ -48,7 +48,6 @@ class Bottleneck:
         return np.asarray(self.pods_per_node * (imbalance - imbalance.min()))
 
     def load_with(self, pod: Pod, rows: NDArray[np.intp]) -> Floats:
-        """Return each node's load with a new pod."""
         return self.load.take(rows) + self.mix.of_new_pod(pod, workload_of(pod)).share
 
 

@@ -228,7 +228,6 @@ class NodeContention:
         return frozenset(self.saturation.nodes[at] for at in np.flatnonzero(self.is_recovering.any(axis=0)))
 
     def headroom_of(self, node: str) -> float | None:
-        """Return a node's headroom, or None if the node or its headroom is unknown."""
         at = self.saturation.row.get(node)
         room = np.nan if at is None else self.headroom[at]
         return None if np.isnan(room) else float(room)
@@ -239,7 +238,6 @@ class NodeContention:
         return None if at is None or self.contested[at] < 0 else self.saturation.resources[self.contested[at]]
 
     def scores_on(self, node: str) -> Mapping[str, float]:
-        """Return the usable scores of a node by resource."""
         at = self.saturation.row.get(node)
         if at is None:
             return {}

@@ -41,7 +41,6 @@ def log_ratio(slack: float) -> float:
 
 
 def log_ratios(slacks: Floats) -> Floats:
-    """Return the `log_ratio` of many slacks."""
     return np.asarray(np.log(np.clip(1.0 - slacks, _FASTEST, _SLOWEST)))
 
 

@@ -51,7 +51,6 @@ class Danger(IntEnum):
     OUT_OF_MEMORY = 4
 
     def where(self, nodes: Flags) -> NDArray[np.int8]:
-        """Return this danger for the marked nodes, and `NONE` for the others."""
         return np.asarray(nodes.view(np.int8) * np.int8(self))
 
 

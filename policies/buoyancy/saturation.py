@@ -373,7 +373,6 @@ class Measured:
         return Measured(nodes=len(saturation.nodes), fresh=fresh, ever=ever, unsupported=unsupported)
 
     def describe(self, resources: Iterable[str]) -> dict[str, dict[str, int]]:
-        """Return the counts of a policy's resources."""
         return {
             name: {"fresh": self.fresh.get(name, 0), "nodes": self.nodes - self.unsupported.get(name, 0)}
             for name in sorted(resources)

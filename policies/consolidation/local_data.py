@@ -60,7 +60,6 @@ class _NodeFinder:
         return [names[0] for names in having if len(names) == 1]
 
     def matching(self, terms: Iterable[NodeSelectorTerm]) -> set[str]:
-        """Return the nodes that match one of the terms."""
         return {name for term in terms for name in self._matching(term)}
 
     def tied_to(self, terms: Collection[NodeSelectorTerm]) -> set[str]:

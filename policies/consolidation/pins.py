@@ -61,7 +61,6 @@ def can_wait_for(pin: Pin) -> bool:
 
 
 def pin_by(pod: Pod, refusal: Refusal, *, lasting: bool = True) -> Pin:
-    """Return a pod's refusal as a pin."""
     return Pin(uid=pod.uid, pod=str(pod), check=refusal.check, message=refusal.message, lasting=lasting)
 
 

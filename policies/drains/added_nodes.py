@@ -25,7 +25,6 @@ class AddedNodes:
         return Occupancy(ClusterIndex(grown, ()), ignored=self._today.ignored)
 
     def successor_of(self, node: str) -> Mask:
-        """Return the row of the node that replaces one."""
         return self.occupancy.rows.named([_successor_name(node)])
 
 

@@ -34,7 +34,6 @@ def is_listed(caller: str, patterns: Iterable[str]) -> bool:
 
 
 def why_exempt(caller: str, settings: Drains) -> str | None:
-    """Return why a caller is never held, or None."""
     if is_listed(caller, settings.exempt_callers):
         return f"{caller} is in drains.exemptCallers"
     if is_listed(caller, _NO_DRAINERS) and not is_listed(caller, (*settings.held_callers, *settings.patient_callers)):

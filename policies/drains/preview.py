@@ -67,7 +67,6 @@ class PodPreview:
     plain: Effect
 
     def without_surge(self, why: str) -> PodPreview:
-        """Return the preview of a pod that no surge helps."""
         return replace(self, held=Effect(self.plain.outcome, f"{self.plain.message}; {why}"))
 
 

@@ -43,7 +43,6 @@ class VictimIndex:
         return frozenset(victim.candidate.pod.uid for victim in self.victims)
 
     def of_workload(self, ref: WorkloadRef | None) -> list[Victim]:
-        """Return the victims of a workload, in order."""
         namesakes = self._by_name.get(None if ref is None else ref.name, ())
         return [victim for victim in namesakes if self._ref(victim) == ref]
 

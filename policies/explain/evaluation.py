@@ -94,7 +94,6 @@ class EvictionCase:
 
     @cached_property
     def proposals(self) -> tuple[Proposal, ...]:
-        """The proposals of all rules."""
         given = RuleInput(self.context.cluster, self.context.policy, self.analysis, self.context)
         rules = rules_for(given.policy)
         found = (self.settled[rule.name] if rule.name in self.settled else rule.proposals(given) for rule in rules)

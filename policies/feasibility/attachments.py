@@ -110,7 +110,6 @@ class AttachedVolumes:
         self._limits: dict[str, NDArray[np.int64]] = {}
 
     def add(self, row: int, pod: Pod) -> None:
-        """Attach a pod's volumes to a node."""
         self._attach(row, attachments(pod, self._cluster))
 
     def add_alike(self, row: int, pod: Pod) -> None:

@@ -88,7 +88,6 @@ class NodeRows:
         return {taint: self.where(partial(_has_taint, taint=taint)) for taint in ordered}
 
     def where(self, test: Callable[[Node], object]) -> Mask:
-        """Return the mask of the nodes that pass a test."""
         return np.fromiter((bool(test(node)) for node in self.nodes), dtype=np.bool_, count=len(self.nodes))
 
     def named(self, names: Iterable[str]) -> Mask:
@@ -165,14 +164,12 @@ class PodIndex:
             self._index_term(term, members)
 
     def add(self, pod: Pod) -> None:
-        """Add a pod to the index."""
         self._unindexed.append(pod)
         self._matches.clear()
         for term in pod.constraints.anti_affinity:
             self._index_term(term, [pod])
 
     def remove(self, pod: Pod) -> None:
-        """Remove a pod that is in the index."""
         self._index_pods()
         _drop(pod, self._groups[labels_key(pod)])
         self._matches.clear()
@@ -340,7 +337,6 @@ class Occupancy:
 
     @property
     def cluster(self) -> Cluster:
-        """The underlying snapshot."""
         return self.view.cluster
 
     def place(self, pod: Pod, node: str) -> None:
@@ -417,7 +413,6 @@ class Occupancy:
         return (pod for pods in self._planned.values() for pod in pods)
 
     def row_of(self, pod: Pod) -> int:
-        """Return the row of a bound pod's node."""
         return self.rows.row[pod.node or ""]
 
     @cached_property

@@ -102,7 +102,6 @@ def count_by_domain(pods: Iterable[Pod], key: str, occupancy: Occupancy, *, on: 
 
 
 def spread_term(constraint: SpreadConstraint, namespace: str) -> PodTerm:
-    """Return a term that matches the pods that a spread constraint counts."""
     return PodTerm(constraint.topology_key, constraint.counting, frozenset({namespace}))
 
 

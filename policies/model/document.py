@@ -136,7 +136,6 @@ class YamlDocument:
 
 
 def value_at(data: Any, at: Location) -> Any:  # noqa: ANN401  # any YAML value
-    """Return the value at a location, or None if there is none."""
     for part in at:
         if isinstance(data, list) and isinstance(part, int):
             data = data[part]

@@ -226,7 +226,6 @@ class Surging(Section):
     )
 
     def covers(self, kind: WorkloadKind) -> bool:
-        """Return whether workloads of a kind may surge."""
         return self.enabled and kind.surges and (self.argo_rollouts or kind is not ROLLOUT)
 
 

@@ -194,7 +194,6 @@ class Matching:
     longest: int = 10_000
 
     def __call__(self, value: str) -> str:
-        """Return the value if the whole of it matches."""
         if not re.fullmatch(self.pattern, value) or len(value) > self.longest:
             raise ValueError(f"invalid {self.kind} {shown(value)}: expected {self.allowed}")
         return value

@@ -63,7 +63,6 @@ HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, s
 
 
 def fields_by_yaml_key(section: type[Section]) -> dict[str, FieldInfo]:
-    """Return a section's fields by the key they have in YAML."""
     return {field.alias or name: field for name, field in section.model_fields.items()}
 
 
@@ -246,7 +245,6 @@ def _mistaken_units(policy: Policy, document: YamlDocument) -> Iterable[Remark]:
 
 
 def load_preset(name: str) -> LoadedPolicy:
-    """Return a preset as a policy."""
     return load(preset_text(name), file=f"{name}.yaml")
 
 

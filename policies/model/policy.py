@@ -91,7 +91,6 @@ class Policy(Section):
         return self._is_among(namespace, self.enforce)
 
     def why_observing(self, namespace: str | None = None) -> str:
-        """Say why a namespace is only observed, or why all are."""
         return "enforce is empty" if namespace is None else f"{namespace} is not in enforce"
 
     def holds_drains_in(self, namespace: str) -> bool:
@@ -182,7 +181,6 @@ class Policy(Section):
 
     @property
     def packs(self) -> bool:
-        """Whether the extender packs new pods."""
         return self.consolidates and self.plan.consolidation.pack and not self.steers_by_webhook
 
     @property
@@ -261,7 +259,6 @@ class Policy(Section):
 
     @property
     def needs_extender(self) -> bool:
-        """Whether anything in the policy needs the extender."""
         return self.needs_steering and not self.steers_by_webhook
 
     @property

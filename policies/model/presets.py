@@ -9,7 +9,6 @@ _FOLDER = resources.files("policies") / "presets"
 
 
 def preset_names() -> tuple[str, ...]:
-    """Return the names of all presets."""
     files = (entry.name for entry in _FOLDER.iterdir())
     return tuple(sorted(name.removesuffix(".yaml") for name in files if name.endswith(".yaml")))
 

@@ -93,7 +93,6 @@ REMOVED_PRESETS: Final = (
 
 
 def describe_removed_preset(name: str) -> str:
-    """Return the error for a preset in `REMOVED_PRESETS`."""
     return (
         f"the preset {name} was removed: write `preset: {DEFAULT_PRESET}`, which moves more kinds of pods, so start "
         "with `enforce: []` and read `bayplan status`; or keep the old rules: in Bayplan 0.3.0, run `bayplan policy "

@@ -46,7 +46,6 @@ class Namespaces(Section):
                 )
 
     def cover(self, namespace: str) -> bool:
-        """Return whether pods of this namespace are in scope."""
         return namespace not in self.exclude and (not self.include or namespace in self.include)
 
 

@@ -362,11 +362,9 @@ class Signals(Section):
 
     @property
     def measures_pod_cpu(self) -> bool:
-        """Whether the CPU usage of single pods is measured."""
         return self.source != "none" and "cpu" in self.resources and self.measure_pods("cpu")
 
     def measure_pods(self, resource: str) -> bool:
-        """Return whether per-pod usage of a resource is measured."""
         return self.resources[resource].pod is not None or self.is_plain_usage(resource)
 
     def is_plain_usage(self, resource: str) -> bool:

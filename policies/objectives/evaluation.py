@@ -63,11 +63,9 @@ class LiveBoundPods:
         return iter(self.by_name.values())
 
     def on(self, node: str) -> tuple[Pod, ...]:
-        """Return the pods of a node."""
         return self.by_node.get(node, ())
 
     def workload(self, pod: Pod) -> WorkloadRef | None:
-        """Return a pod's workload, or None for a bare pod."""
         return self.workload_of.get(pod.uid)
 
 

@@ -109,7 +109,6 @@ class NodeColumns:
         return self.column(key, lambda node: cached(node.taints))
 
     def allocatable(self, resource: str) -> Counts:
-        """Return each node's allocatable amount of a resource."""
         return self.column(("allocatable", resource), lambda node: node.allocatable[resource])
 
     def domains(self, key: str) -> Counts:
@@ -125,13 +124,11 @@ class NodeColumns:
         return len(self._values[key]) - 1
 
     def named(self, names: Iterable[str]) -> Mask:
-        """Return the mask of the named nodes."""
         mask = np.zeros(len(self.nodes), np.bool_)
         mask[np.fromiter(map(self.row.get, names, repeat(0)), np.intp)] = True
         return mask
 
     def meeting(self, term: NodeSelectorTerm) -> Mask:
-        """Return the mask of the nodes that meet a term."""
         mask = np.full(len(self.nodes), bool(term.expressions or term.fields))
         for requirement in term.expressions:
             mask &= self._meeting(requirement.key, requirement)

@@ -41,7 +41,6 @@ class PlacementClaim:
 
     @property
     def uid(self) -> str:
-        """The pod's UID."""
         return self.pod.uid
 
     @property
@@ -88,7 +87,6 @@ def _outcome(pod: Pod | None) -> tuple[object, ...]:
 
 
 def claim_place(pod: Pod, place: KindOnNode, *, now: float) -> PlacementClaim:
-    """Create a planned pod's claim on its reserved place."""
     return PlacementClaim(pod=pod, at=now, until=now + LIVES_FOR, place=place)
 
 
@@ -123,7 +121,6 @@ class Claims:
         return len(self._by_pod)
 
     def of(self, uid: str) -> PlacementClaim | None:
-        """Return a pod's claim."""
         return self._by_pod.get(uid)
 
     def put(self, claim: PlacementClaim) -> None:

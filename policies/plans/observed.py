@@ -49,7 +49,6 @@ def describe_unlisted(names: Sequence[str], *, reader: str = "") -> str:
 
 
 def why_only_observed(plan: Plan, policy: Policy) -> str:
-    """Return the reason that is stored with an observed plan."""
     names = unlisted_in(plan, policy)
     return "observed, not carried out" + (f": {describe_unlisted(names)}" if names else "")
 

@@ -78,7 +78,6 @@ def replica_change(headcount: Headcount, workloads: Mapping[WorkloadRef, Workloa
 
 
 def workloads_by_controller(plan: Plan) -> Mapping[WorkloadRef, WorkloadRef]:
-    """Return the workload that owns each controller of a plan."""
     return {
         entry.controller: entry.workload
         for entry in reversed(plan.entries)

@@ -132,7 +132,6 @@ class PodPlanView:
 
     @property
     def plan(self) -> Plan:
-        """The plan that is in force."""
         return self.force.plan
 
     @property

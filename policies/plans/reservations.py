@@ -130,7 +130,6 @@ def place_for(entry: PlanEntry) -> KindOnNode | None:
 
 
 def kinds_of(plan: Plan) -> frozenset[PodKind]:
-    """Return every `PodKind` that the plan counts."""
     return frozenset(kind(headcount.controller, headcount.requests) for headcount in plan.headcounts)
 
 
@@ -319,7 +318,6 @@ def scale_requests(requests: Resources, count: int) -> Resources:
 
 
 def ports_clash(mine: Iterable[HostPort], theirs: Iterable[HostPort]) -> bool:
-    """Return whether any host port in `mine` conflicts with one in `theirs`."""
     others = tuple(theirs)
     return any(host_ports_conflict(port, other) for port in mine for other in others)
 

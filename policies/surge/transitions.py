@@ -15,13 +15,11 @@ _STILL_DETACHED: Final = "; the pod stays detached: "
 
 
 def surge_of(record: EvictionRecord) -> Surge:
-    """Return a record's surge. The record must have one."""
     assert record.surge is not None  # noqa: S101  # narrows the type
     return record.surge
 
 
 def candidate_of(record: EvictionRecord, pod: Pod) -> Candidate:
-    """Return the candidate that a record was written for."""
     return Candidate(
         pod=pod,
         node=record.node,
@@ -54,7 +52,6 @@ def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> 
 
 
 def in_phase(record: EvictionRecord, phase: SurgePhase, **changes: Any) -> EvictionRecord:  # noqa: ANN401  # of Surge
-    """Return a copy of a record with its surge set to the given phase."""
     surge = replace(surge_of(record), phase=phase, **changes)
     if phase is not surge_of(record).phase:
         surge = replace(surge, rollback=None)

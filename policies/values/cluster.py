@@ -127,7 +127,6 @@ CLOSED_TAINT: Final = Taint("status-taint.cluster-autoscaler.kubernetes.io/baypl
 
 
 def is_closed(node: Node) -> bool:
-    """Return whether a node has Bayplan's taint."""
     return any(taint.key == CLOSED_TAINT.key for taint in node.taints)
 
 

@@ -173,7 +173,6 @@ class EvictionHold:
 
     @property
     def holding(self) -> bool:
-        """Whether the eviction depends on a replacement."""
         return self.phase in _HOLDING and not self.observed
 
     @property

@@ -359,7 +359,6 @@ class Landing(StrEnum):
 
     @property
     def in_words(self) -> str:
-        """The outcome for people."""
         return {
             Landing.PENDING: "the replacement is not confirmed yet",
             Landing.MOVED: "the replacement was scheduled on another node",

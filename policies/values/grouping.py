@@ -5,7 +5,6 @@ from collections.abc import Callable, Hashable, Iterable
 
 
 def group_by[Item, Key: Hashable](items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, tuple[Item, ...]]:
-    """Return the items by their key."""
     groups: dict[Key, list[Item]] = defaultdict(list)
     for item in items:
         groups[key(item)].append(item)
@@ -13,7 +12,6 @@ def group_by[Item, Key: Hashable](items: Iterable[Item], key: Callable[[Item], K
 
 
 def grouped[Key: Hashable, Value](pairs: Iterable[tuple[Key, Value]]) -> dict[Key, tuple[Value, ...]]:
-    """Return the values of `(key, value)` pairs by their key."""
     groups: dict[Key, list[Value]] = defaultdict(list)
     for key, value in pairs:
         groups[key].append(value)

@@ -101,7 +101,6 @@ LONGEST_REST: Final = max(_NODE_RESTS.values())
 
 
 def is_being_removed(node: Node) -> bool:
-    """Return whether an autoscaler has begun to remove a node."""
     return node.terminating or any(taint.key in REMOVAL_TAINTS for taint in node.taints)
 
 

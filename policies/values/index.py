@@ -275,7 +275,6 @@ class ClusterIndex:
         return derive(self.cluster.nodes, _has_mixed_platforms)
 
     def pdbs_of(self, pod: Pod) -> list[Pdb]:
-        """Return every PDB that selects a pod."""
         asked = (pdb for label in (None, *pod.labels.items()) for pdb in self._pdbs.get((pod.namespace, label), ()))
         return [pdb for pdb in asked if pdb.selector is not None and pdb.selector.matches(pod.labels)]
 

@@ -65,7 +65,6 @@ class Indexer[Value](dict[str, Value]):
         return updated
 
     def derive[Summary](self, compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
-        """Return `compute(self, *arguments)`, which is computed once for this version."""
         key = _lasting(compute), arguments
         if key not in self._derived:
             self._derived[key] = compute(self, *arguments)

@@ -99,12 +99,10 @@ def with_cause(text: str, cause: StrEnum | None) -> str:
 
 
 def cause_of(text: str | None) -> StrEnum | None:
-    """Return the cause that a text carries, or None."""
     return text.cause if isinstance(text, Message) else None
 
 
 def prefixed(subject: str, text: str) -> str:
-    """Return `subject: text`, with the text's cause."""
     return with_cause(f"{subject}: {text}", cause_of(text))
 
 

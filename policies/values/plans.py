@@ -47,7 +47,6 @@ class PlanPhase(StrEnum):
 
     @property
     def ended(self) -> bool:
-        """Whether the phase is terminal."""
         return self in {PlanPhase.COMPLETED, PlanPhase.TIMED_OUT, PlanPhase.ABORTED}
 
 

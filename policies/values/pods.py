@@ -395,7 +395,6 @@ def lowest_cpu_limit(pod: Pod) -> int:
 
 
 def belongs_to_node(pod: Pod) -> bool:
-    """Return whether the pod is static or a DaemonSet's."""
     return pod.static or traits_of(pod.owner).per_node
 
 

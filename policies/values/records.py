@@ -39,7 +39,6 @@ def is_surging(record: EvictionRecord) -> bool:
 
 
 def is_observed(record: EvictionRecord) -> bool:
-    """Return whether a record is for a move that was only observed."""
     return record.state is RecordState.OBSERVED
 
 
@@ -54,7 +53,6 @@ def may_count(record: EvictionRecord) -> bool:
 
 
 def evicted_uid(record: EvictionRecord) -> str:
-    """Return the UID of the pod that a record is about."""
     return record.pod_uid
 
 
@@ -88,7 +86,6 @@ class Records(tuple[EvictionRecord, ...]):  # noqa: SLOT001  # a tuple cannot ha
         return self.until(after, among=besides) + self.after(after)
 
     def grouped[Key: Hashable](self, key: Callable[[EvictionRecord], Key]) -> Mapping[Key, _Ordered]:
-        """Return the records in groups, for example by node."""
         return self.derive(_grouped, key)
 
     def derive[Summary](self, compute: Callable[..., Summary], *arguments: Hashable) -> Summary:

@@ -106,7 +106,6 @@ class Resources(_Hashed):
         return Resources({name: max(self[name], other[name]) for name in names})
 
     def without(self, names: Collection[str]) -> Resources:
-        """Return a copy without the named resources."""
         if not names:
             return self
         return Resources({name: amount for name, amount in self.amounts.items() if name not in names})
@@ -275,7 +274,6 @@ class NodeSelectorTerm:
         return [(requirement.key, value) for requirement in listing for value in requirement.values]
 
     def matches(self, labels: Mapping[str, str], name: str) -> bool:
-        """Return whether a node with these labels and this name meets the term."""
         if not self.expressions and not self.fields:
             return False
         fields = {"metadata.name": name}

@@ -103,7 +103,6 @@ class Status:
 
     @property
     def kind(self) -> CauseKind:
-        """The kind of `cause`."""
         return self.kinds.get(self.state, CauseKind.OTHER)
 
     def __str__(self) -> str:

@@ -41,7 +41,6 @@ class Detachment:
 
     @property
     def name(self) -> str:
-        """The name of the surge's record."""
         return self.move.rpartition("/")[2]
 
 

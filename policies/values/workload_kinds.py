@@ -62,7 +62,6 @@ class WorkloadKind:
         return self.through is not None and self.replicas is not Replicas.INDIRECT
 
     def path(self, namespace: str = "") -> str:
-        """Return the API path that lists this kind, in one namespace or in all."""
         root = "apis" if "/" in self.api_version else "api"
         within = f"/namespaces/{namespace}" if namespace else ""
         return f"/{root}/{self.api_version}{within}/{self.resource}"
@@ -172,7 +171,6 @@ def traits_of(reference: Reference | None) -> WorkloadKind:
 
 
 def traits_named(kind: str) -> WorkloadKind:
-    """Return the row for the name of a kind."""
     return KINDS.get(kind, _OTHER)
 
 

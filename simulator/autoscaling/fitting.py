@@ -101,7 +101,6 @@ def _as_stored(raw: Raw, **metadata: str) -> Raw:
 
 
 def is_daemon(pod: Raw) -> bool:
-    """Return whether a pod belongs to a DaemonSet."""
     return (controller_of(pod) or {}).get("kind") == DAEMON_SETS.name
 
 

@@ -73,6 +73,5 @@ def _node_of(pod: Raw) -> str:
 
 
 def daemon_pod(daemon_set: Raw, node: str) -> Raw:
-    """Return the pod that a DaemonSet runs on a node."""
     pod = pod_from(daemon_set["spec"]["template"], daemon_set, generateName=f"{daemon_set['metadata']['name']}-")
     return pod | {"spec": pod["spec"] | {"nodeName": node}}

@@ -70,7 +70,6 @@ class ReplicaCounts:
         return self._by_uid[owner["metadata"]["uid"]]
 
     def update(self, change: StoreChange) -> None:
-        """Count a write."""
         if change.kind is PODS:
             if change.before is not None:
                 self._count(change.before, -1)

@@ -27,7 +27,6 @@ def owned(store: Store, kind: ServedKind, owner: Raw) -> list[Raw]:
 
 
 def counts_of(store: Store, owner: Raw) -> OwnedPods:
-    """Return the counts of the pods whose controller is `owner`."""
     return store.index(ReplicaCounts).of(owner)
 
 
@@ -61,7 +60,6 @@ def active(pods: Iterable[Raw]) -> list[Raw]:
 
 
 def pod_from(template: Raw, owner: Raw, **meta: str) -> Raw:
-    """Return a new pod made from a template."""
     stamped = (template.get("metadata") or {}) | meta | {"ownerReferences": [reference_to(owner)]}
     return {"apiVersion": "v1", "kind": PODS.name, "metadata": stamped, "spec": template["spec"]}
 
@@ -108,7 +106,6 @@ class ReplicaSets:
     """
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Reconcile the affected ReplicaSets."""
         store = writer.store
         if change.kind is REPLICA_SETS:
             self._reconcile(change.now, writer)
@@ -228,7 +225,6 @@ class Deployments:
     """
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Reconcile the affected Deployment."""
         current = object_to_reconcile(writer.store, DEPLOYMENTS, change, makes=REPLICA_SETS)
         if change.kind is PODS and change.type == "DELETED":
             replica_set = owner_in(writer.store, REPLICA_SETS, change.now)
@@ -313,7 +309,6 @@ def _resize(replica_set: Raw, size: int, writer: Writer) -> Raw:
 
 
 def _without_hash_label(template: Raw) -> Raw:
-    """Return a template without its `pod-template-hash` label."""
     meta = template.get("metadata") or {}
     labels = {name: value for name, value in (meta.get("labels") or {}).items() if name != TEMPLATE_HASH}
     return template | {"metadata": meta | {"labels": labels}}
@@ -332,7 +327,6 @@ class StatefulSets:
         self._templates: dict[tuple[str, str], Raw] = {}
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Reconcile the affected StatefulSet."""
         current = object_to_reconcile(writer.store, STATEFUL_SETS, change, makes=PODS)
         if current is not None:
             self._reconcile(current, writer)

@@ -85,7 +85,6 @@ class ModelCluster:
         self.strategy.act(self)
 
     def pods_on(self, node: int) -> Indices:
-        """Return the pods of a node."""
         return np.flatnonzero(self.node == node)
 
     def fits(self, pods: int | Indices) -> Flags:
@@ -95,7 +94,6 @@ class ModelCluster:
         return room if history.allowed is None else room & history.allowed[history.workload[pods]]
 
     def sum_by_node(self, rows: Floats) -> Floats:
-        """Return the sum of the pods' rows on each node."""
         width = rows.shape[1]
         cells = (self.node[:, None] * width + np.arange(width)).ravel()
         return np.asarray(np.bincount(cells, rows.ravel(), len(self.cores) * width), np.float64).reshape(-1, width)

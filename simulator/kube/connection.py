@@ -18,13 +18,9 @@ class ApiBackend(Protocol):
     faults: Faults
     watches: Watches
 
-    def answer(self, call: RecordedCall, target: Target, content_type: str) -> ApiResponse:
-        """Handle a call."""
-        ...
+    def answer(self, call: RecordedCall, target: Target, content_type: str) -> ApiResponse: ...
 
-    def open_watch(self, path: str, target: Target, query: dict[str, str]) -> Stream:
-        """Open a watch."""
-        ...
+    def open_watch(self, path: str, target: Target, query: dict[str, str]) -> Stream: ...
 
 
 class Authorizer(Protocol):
@@ -57,7 +53,6 @@ class Connection:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Handle one request."""
         if method == "POST" and path in {IDENTITY_PATH, ACCESS_PATH}:
             return ApiResponse(201, {"status": self._review(copied(body))})
         try:

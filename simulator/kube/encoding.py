@@ -45,7 +45,6 @@ _CONTAINER_FEATURES: Final[dict[str, Raw]] = {
 
 
 def manifest(plural: str, **metadata: object) -> Raw:
-    """Return an object of the given kind that has only metadata."""
     kind = kind_named(plural)
     return {"apiVersion": kind.api_version, "kind": kind.name, "metadata": metadata}
 
@@ -93,13 +92,11 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
 
 
 def encode_service(service: Service) -> Raw:
-    """Encode a Service."""
     spec = {"selector": dict(service.selector), "internalTrafficPolicy": "Local" if service.local else "Cluster"}
     return manifest("services", namespace=service.namespace, name=service.name) | {"spec": spec}
 
 
 def encode_template(template: PodTemplate) -> Raw:
-    """Encode a pod template."""
     pod = Pod(
         namespace="",
         name="",
@@ -132,7 +129,6 @@ def encode_node_storage(entries: Sequence[NodeStorage]) -> Raw:
 
 
 def encode_owner(owner: Owner) -> Raw:
-    """Return a controller reference."""
     version = traits_of(owner).api_version or "apps/v1"
     return {"apiVersion": version, "kind": owner.kind, "name": owner.name, "uid": owner.uid, "controller": True}
 
@@ -372,7 +368,6 @@ def _port(port: HostPort) -> Raw:
 
 
 def encode_selector(selector: LabelSelector) -> Raw:
-    """Return the raw form of a label selector."""
     return {"matchExpressions": _requirements(selector.requirements)}
 
 

@@ -51,12 +51,10 @@ class ApiCallLog:
         self._lock = threading.Lock()
 
     def add(self, call: RecordedCall) -> None:
-        """Append a call."""
         with self._lock:
             self._calls.append(call)
 
     def clear(self) -> None:
-        """Empty the log."""
         with self._lock:
             self._calls.clear()
 
@@ -134,7 +132,6 @@ class Faults:
             self._rules = [rule for rule in self._rules if rule.fault is not fault]
 
     def clear(self) -> None:
-        """Remove all faults."""
         with self._lock:
             self._rules.clear()
 

@@ -64,7 +64,6 @@ class Failure(Exception):  # noqa: N818  # it is Kubernetes' word: a Status with
     details: dict[str, Any] = field(default_factory=dict)
 
     def body(self) -> dict[str, Any]:
-        """Return the Status object."""
         details = dict(self.details)
         if self.causes:
             details["causes"] = [{"reason": cause.type, "message": cause.message} for cause in self.causes]
@@ -88,7 +87,6 @@ def not_found(plural: str, name: str) -> Failure:
 
 
 def conflict(plural: str, name: str, why: str) -> Failure:
-    """Return the error for a conflicting write."""
     message = f'Operation cannot be fulfilled on {plural} "{name}": {why}'
     return Failure(409, "Conflict", message, details={"name": name, "kind": plural})
 
@@ -99,7 +97,6 @@ def invalid(plural: str, name: str, why: str) -> Failure:
 
 
 def bad_request(why: str) -> Failure:
-    """Return the error for a malformed request."""
     return Failure(400, "BadRequest", why)
 
 
@@ -135,7 +132,6 @@ class ServedKind:
 
     @property
     def api_version(self) -> str:
-        """Return the `apiVersion` of objects of this kind."""
         return f"{self.group}/{self.version}" if self.group else self.version
 
     @property

@@ -195,7 +195,6 @@ class ApiServer:
         return self.clock.now() + self.skew
 
     def monotonic(self) -> float:
-        """Return the clock's monotonic time."""
         return self.clock.monotonic()
 
     # ------------------------------------------------------------------ KubeApi
@@ -253,7 +252,6 @@ class ApiServer:
             return copied(self._store.get(kind, (namespace if kind.namespaced else "", name)))  # type: ignore[no-any-return]  # `copied` keeps the type
 
     def all(self, plural: str, namespace: str | None = None) -> list[Raw]:
-        """Return all objects of a kind."""
         kind = kind_named(plural)
         with self._changed:
             return copied(list(self._store.all(kind, namespace)))  # type: ignore[no-any-return]  # `copied` keeps the type
@@ -267,7 +265,6 @@ class ApiServer:
         return self._store.newest[kind]
 
     def bind(self, pod: str, node: str, namespace: str = "default") -> None:
-        """Bind a pod as a scheduler would."""
         with self._changed:
             self._writer.bind((namespace, pod), node)
             self._settle()
@@ -286,11 +283,9 @@ class ApiServer:
         self._controllers = (*self._controllers, controller)
 
     def leave(self, controller: SimulatedController) -> None:
-        """Unregister a controller."""
         self._controllers = tuple(other for other in self._controllers if other is not controller)
 
     def replace_controllers(self, *controllers: SimulatedController) -> None:
-        """Replace all registered controllers with the given ones."""
         self._controllers = controllers
 
     @contextmanager
@@ -323,7 +318,6 @@ class ApiServer:
     # ------------------------------------------------------------------ serving
 
     def answer(self, call: RecordedCall, target: Target, content_type: str) -> ApiResponse:
-        """Handle a call."""
         with self._changed:
             if self._closed:
                 raise Unreachable(f"{call.method} {call.path}: connection refused")
@@ -334,7 +328,6 @@ class ApiServer:
             return result
 
     def open_watch(self, path: str, target: Target, query: dict[str, str]) -> Stream:
-        """Open a watch."""
         with self._changed:
             if self._closed:
                 raise Unreachable(f"WATCH {path}: connection refused")

@@ -48,13 +48,11 @@ class StoreChange:
 
 
 def key_of(raw: Raw) -> Key:
-    """Return the key of an object."""
     meta = raw["metadata"]
     return meta.get("namespace", ""), meta["name"]
 
 
 def controller_of(raw: Raw) -> Raw | None:
-    """Return the controller reference of an object."""
     references = raw["metadata"].get("ownerReferences") or ()
     return next((entry for entry in references if entry.get("controller")), None)
 
@@ -114,7 +112,6 @@ class Store:
         return self._listed[kind][self._span(kind, namespace)]
 
     def count(self, kind: ServedKind) -> int:
-        """Return the number of objects of a kind."""
         return len(self._objects[kind])
 
     def index[Kind: Index](self, build: Callable[[Store], Kind]) -> Kind:
@@ -166,7 +163,6 @@ class Store:
         return self._write(kind, "MODIFIED", raw, before)
 
     def remove(self, kind: ServedKind, key: Key) -> Raw:
-        """Remove an object."""
         before = self._objects[kind].pop(key)
         return self._write(kind, "DELETED", before, before)
 

@@ -123,7 +123,6 @@ class Watches:
 
 
 def bookmark(kind: ServedKind, version: int) -> Raw:
-    """Return a BOOKMARK event for a resource version."""
     head = {"kind": kind.name, "apiVersion": kind.api_version}
     return {"type": "BOOKMARK", "object": head | {"metadata": {"resourceVersion": str(version)}}}
 

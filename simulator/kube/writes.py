@@ -381,7 +381,6 @@ def evict(writer: Writer, key: Key, body: Raw, query: dict[str, str]) -> Raw:
 
 
 def is_ready(pod: Raw) -> bool:
-    """Whether the Ready condition is True."""
     conditions = (pod.get("status") or {}).get("conditions") or ()
     return any(entry["type"] == "Ready" and entry["status"] == "True" for entry in conditions)
 

@@ -67,7 +67,6 @@ class NodePool(Section):
 
     @property
     def names(self) -> list[str]:
-        """The names of the nodes."""
         return [*_node_names(self.count)]
 
 
@@ -200,7 +199,6 @@ class ResizeAction(Section):
     memory: Quantity | None = None
 
     def conflicts(self) -> Iterator[Remark]:
-        """Require a request."""
         if self.cpu is None and self.memory is None:
             yield Remark(at=(), message="expected cpu or memory, got neither", about=(("cpu",), ("memory",)))
 
@@ -221,7 +219,6 @@ class NodeChange(Section):
     condition: LabelKey | None = None
 
     def conflicts(self) -> Iterator[Remark]:
-        """Require a change."""
         if not (self.taint or self.labels or self.condition):
             about = ("taint",), ("labels",), ("condition",)
             yield Remark(at=(), message="expected taint, labels or condition, got none of them", about=about)
@@ -278,12 +275,10 @@ class ScenarioSpec(Section):
 
     @property
     def has_drains(self) -> bool:
-        """Whether an event drains a node."""
         return any(event.drain for event in self.events)
 
     @property
     def has_services(self) -> bool:
-        """Whether any workload has a latency."""
         return any(workload.latency for workload in self.workloads)
 
     @property
@@ -393,7 +388,6 @@ class ScenarioSpec(Section):
 
 
 def shipped_scenarios() -> dict[str, Path]:
-    """Return the files of the shipped scenarios by name."""
     return {path.stem: path for path in sorted(Path(__file__).parent.glob("*.yaml"))}
 
 

@@ -63,7 +63,6 @@ class NodeChanges:
 
 
 def describe_change(change: NodeChange) -> str:
-    """Describe a change for the scenario's timeline."""
     parts = [f"the taint {change.taint}"] if change.taint else []
     parts += [f"the label {name}={value}" for name, value in change.labels.items()]
     parts += [f"the condition {change.condition}"] if change.condition else []

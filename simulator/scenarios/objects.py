@@ -32,7 +32,6 @@ def populate(server: ApiServer, scenario: ScenarioSpec, policy: Policy) -> None:
 
 
 def change_workload(server: ApiServer, workload: WorkloadSpec, spec: Raw) -> None:
-    """Patch a workload's `spec`."""
     if workload.kind == JOBS.name:  # it can only be scaled
         spec = {"parallelism": spec["replicas"]}
     with server.writing() as writer:
@@ -65,7 +64,6 @@ def is_annotated(workload: WorkloadSpec, policy: Policy) -> bool:
 
 
 def pool_node(scenario: ScenarioSpec, name: str) -> Raw:
-    """Return a node of the scenario's pool."""
     node = cluster.node(name)
     node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
     node["metadata"]["labels"].update(scenario.nodes.labels)

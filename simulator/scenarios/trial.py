@@ -147,7 +147,6 @@ class ScenarioTrial:
             self.cluster.install(dump(self.policy), drained=scenario.has_drains or scenario.autoscaler is not None)
 
     def steps(self) -> Iterator[Sequence[str]]:
-        """Run the scenario."""
         for event in self._scenario.events:
             self.cluster.clock.call_after(event.at, partial(self._inject, event))
         for index in range(math.ceil(self.duration / _STEP)):

@@ -97,12 +97,10 @@ class SchedulerOccupancy(Occupancy):
     # ------------------------------------------------------------------ pod changes
 
     def enter(self, info: PodInfo) -> None:
-        """Add a pod to its node."""
         self._residents.setdefault(info.pod.node or "", {})[info.uid] = info
         self._count(info, 1)
 
     def depart(self, info: PodInfo) -> None:
-        """Remove a pod from its node."""
         del self._residents[info.pod.node or ""][info.uid]
         self._count(info, -1)
 
@@ -148,12 +146,10 @@ class SchedulerOccupancy(Occupancy):
     # ------------------------------------------------------------------ queries for filters
 
     def on(self, node: str) -> Iterator[Pod]:
-        """Return the pods on a node."""
         return (info.pod for info in self._residents.get(node, {}).values())
 
     @cached_property
     def crowd(self) -> PodIndex:
-        """The index of the pods on known nodes."""
         return PodIndex(self.cluster, (pod for node in self.rows.row for pod in self.on(node)))
 
     def stays(self, pod: Pod) -> bool:
@@ -161,7 +157,6 @@ class SchedulerOccupancy(Occupancy):
         return self.leaving_count or not pod.terminating
 
     def residents(self, node: str) -> list[PodInfo]:
-        """Return the `PodInfo` of each pod on a node."""
         return [*self._residents.get(node, {}).values()]
 
     def free(self, resource: str) -> Amounts:
@@ -244,7 +239,6 @@ class Cache:
 
     @staticmethod
     def empty() -> Cache:
-        """Return the cache of an empty cluster."""
         nodes: dict[str, Node] = {}
         pods: dict[str, Pod] = {}
         others: dict[str, Any] = {name: {} for name in ("namespace_labels", *(store for store, _ in _STORAGE.values()))}
@@ -343,7 +337,6 @@ class Cache:
             self._others[store][key] = decode(raw)
 
     def budgets(self) -> list[PreemptionPdb]:
-        """Return the PodDisruptionBudgets."""
         return [self._budgets[key] for key in sorted(self._budgets)]
 
     def siblings(self, info: PodInfo) -> LabelSelector | None:

@@ -87,7 +87,6 @@ def _ever(_rejected: RejectedNodes) -> bool:
 
 
 def insufficient_message(resource: str) -> str:
-    """Return kube-scheduler's message for an insufficient resource."""
     return "Too many pods" if resource == PODS else f"Insufficient {resource}"
 
 
@@ -242,7 +241,6 @@ class ResourcesTrial:
             self.give(nominee)
 
     def take(self, info: PodInfo) -> None:
-        """Remove a pod from the node."""
         for name in self._left:
             self._left[name] += info.pod.requests[name]
 
@@ -273,7 +271,6 @@ class AllFiltersTrial:
         self._among = standing.rows.named([node])
 
     def take(self, info: PodInfo) -> None:
-        """Remove a pod from the node."""
         self._standing.depart(info)
 
     def give(self, info: PodInfo) -> None:

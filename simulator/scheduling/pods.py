@@ -30,7 +30,6 @@ class PodInfo:
 
     @property
     def uid(self) -> str:
-        """Return the pod's UID."""
         return self.pod.uid
 
     @property
@@ -133,14 +132,12 @@ class Nominations:
         return self._node_of.get(uid)
 
     def put(self, info: PodInfo, node: str | None) -> None:
-        """Set or clear a pod's nominated node."""
         self.remove(info.uid)
         if node:
             self._node_of[info.uid] = node
             self._on.setdefault(node, {})[info.uid] = replace(info, pod=replace(info.pod, node=node))
 
     def remove(self, uid: str) -> None:
-        """Remove a pod's nomination."""
         node = self._node_of.pop(uid, None)
         if node is not None:
             del self._on[node][uid]

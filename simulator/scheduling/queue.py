@@ -232,7 +232,6 @@ class Queue:
         return len(self._all)
 
     def get(self, uid: str) -> QueuedPodInfo | None:
-        """Return a queued pod, or None."""
         return self._all.get(uid)
 
     def add(self, info: PodInfo, now: float) -> None:

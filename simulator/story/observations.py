@@ -61,7 +61,6 @@ def decisions(report: Mapping[str, Any]) -> tuple[ReportedDecision, ...]:
 
 
 def move(record: Mapping[str, Any]) -> RecordedMove:
-    """Convert an eviction record to a `RecordedMove`."""
     spec = record["spec"]
     status = record.get("status", {})
     return RecordedMove(

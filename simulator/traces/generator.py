@@ -59,12 +59,10 @@ class Pareto:
         return np.asarray(np.clip(drawn, self.low, self.high))
 
     def draw(self, chance: np.random.Generator, count: int) -> NDArray[np.float64]:
-        """Draw random samples."""
         return self.at(chance.random(count))
 
     @property
     def mean(self) -> float:
-        """Return the mean."""
         return self._moment(1.0) / self._moment(0.0)
 
     def length_biased(self) -> Pareto:
@@ -127,7 +125,6 @@ class WorkloadGenerator:
         self._count = 0
 
     def draw(self) -> FleetWorkload:
-        """Draw the next workload."""
         cpu, memory = REQUEST.draw(self._chance, 2).tolist()
         self._count += 1
         return FleetWorkload(

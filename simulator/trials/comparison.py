@@ -25,7 +25,6 @@ class PodDifference:
 
 
 def format_elapsed(seconds: float) -> str:
-    """Return a time as minutes and seconds."""
     return f"{int(seconds) // 60}:{int(seconds) % 60:02}"
 
 

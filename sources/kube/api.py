@@ -257,7 +257,6 @@ class ServerTime:
         return self.clock.monotonic() + self._most if self.known else self.clock.now()
 
     def monotonic(self) -> float:
-        """Return the local monotonic time."""
         return self.clock.monotonic()
 
     def observe(self, date: float, *, sent: float, received: float) -> None:

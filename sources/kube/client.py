@@ -321,7 +321,6 @@ class KubeClient:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Send one request, as described in `KubeApi.request`."""
         until = time.monotonic() + timeout
         payload = None if body is None else orjson.dumps(body)
 

@@ -59,12 +59,10 @@ def decode_enum[E: StrEnum](kind: type[E], text: str | None, otherwise: E) -> E:
 
 
 def encode_ref(ref: WorkloadRef | None) -> dict[str, str] | None:
-    """Encode a workload reference, or return None if there is none."""
     return None if ref is None else {"kind": ref.kind, "namespace": ref.namespace, "name": ref.name}
 
 
 def decode_ref(raw: Mapping[str, str] | None) -> WorkloadRef | None:
-    """Decode a workload reference, or return None if there is none."""
     return None if not raw else WorkloadRef(raw["kind"], raw["namespace"], raw["name"])
 
 
@@ -297,7 +295,6 @@ def encode_plan(plan: Plan, namespace: str) -> dict[str, Any]:
 
 
 def encode_plan_status(plan: Plan) -> dict[str, Any]:
-    """Return a plan's `status`."""
     wanted = {action: sum(entry.action is action for entry in plan.entries) for action in PlanAction}
     return {
         "phase": plan.phase.value,

@@ -36,7 +36,6 @@ class Replica:
 
     @property
     def lease(self) -> str:
-        """Return the name of the replica's Lease."""
         return (REPLICA_PREFIX if self.component == "extender" else STEERING_PREFIX) + self.name
 
 

@@ -25,12 +25,10 @@ def holds_path(namespace: str, name: str | None = None) -> str:
 
 
 def holds_of(namespace: str) -> WatchedKind[EvictionHold]:
-    """Return the `WatchedKind` for the EvictionHolds in a namespace."""
     return WatchedKind(name=HOLDS, path=holds_path(namespace), decode=decode_hold, key=by_name)
 
 
 def encode_hold(hold: EvictionHold, namespace: str) -> dict[str, Any]:
-    """Return the whole object."""
     return {
         "apiVersion": API_VERSION,
         "kind": "EvictionHold",
@@ -134,7 +132,6 @@ class HoldStore:
         self._namespace = namespace
 
     def find(self, pod_uid: str) -> EvictionHold | None:
-        """Read a pod's hold, if it has one."""
         try:
             return self._send("GET", pod_uid)
         except NotFound:
@@ -157,7 +154,6 @@ class HoldStore:
         return self._patch(hold, hold, {"status": _encode_status(hold)})
 
     def delete(self, hold: EvictionHold) -> None:
-        """Delete a hold, unless it has changed."""
         body = {"preconditions": {"resourceVersion": hold.resource_version}}
         self._api.request("DELETE", holds_path(self._namespace, hold.pod_uid), body=body, timeout=_SECONDS)
 

@@ -33,7 +33,6 @@ _READ_SECONDS: Final = 2.0
 
 
 def leases_path(namespace: str, name: str | None = None) -> str:
-    """Return the API path of a Lease, or of the collection if `name` is None."""
     return f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases" + (f"/{name}" if name else "")
 
 

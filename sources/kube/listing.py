@@ -257,17 +257,14 @@ def remembering[T](kind: WatchedKind[T]) -> WatchedKind[T]:
 
 
 def records_of(namespace: str) -> WatchedKind[Any]:
-    """Return the `WatchedKind` for the EvictionRecords in a namespace."""
     return WatchedKind(name=cluster.RECORDS, path=records_path(namespace), decode=decode_record, key=by_name)
 
 
 def plans_of(namespace: str) -> WatchedKind[Any]:
-    """Return the `WatchedKind` for the PlacementPlans in a namespace."""
     return WatchedKind(name=cluster.PLANS, path=plans_path(namespace), decode=decode_plan, key=by_name, page=5)
 
 
 def slots_of(namespace: str) -> WatchedKind[Any]:
-    """Return the `WatchedKind` for the PlanSlot named `SLOT_NAME` in a namespace."""
     select = {"fieldSelector": f"metadata.name={SLOT_NAME}"}
     return WatchedKind(name=cluster.SLOTS, path=slots_path(namespace), decode=decode_slot, key=by_name, select=select)
 
@@ -451,7 +448,6 @@ class ClusterLists:
     now: float
 
     def cluster(self) -> Cluster:
-        """Assemble the lists into a `Cluster`."""
         values = {name: decoded.values for name, decoded in self.listed.items()}
         skipped = {name: decoded.skipped for name, decoded in self.listed.items()}
         return assemble_cluster(values, now=self.now, unreadable=self.unreadable, skipped=skipped)

@@ -108,7 +108,6 @@ class Reflector[T]:
         return replace(read, values=known.updated({**dict.fromkeys(known.keys() - read.values.keys()), **changed}))
 
     def get(self, key: str) -> T | None:
-        """Return one object."""
         return self._values.get(key)
 
     def stale_for(self) -> float:

@@ -71,7 +71,6 @@ class _PartialList:
 
     @property
     def path(self) -> str:
-        """Return the API path of the list."""
         if self.namespace is None:
             return self.kind.path
         group, _, plural = self.kind.path.rpartition("/")
@@ -169,7 +168,6 @@ def _devices(focus: RefreshTarget) -> Iterator[_PartialList]:
 
 
 def _has_attach_limits(node: str, stores: Stores) -> bool:
-    """Return whether a node limits the number of attached volumes."""
     csi: CsiNode | None = stores.get(cluster.CSI_NODES, {}).get(node)
     itself: Node | None = stores.get(cluster.NODES, {}).get(node)
     amounts = () if itself is None else itself.allocatable.amounts
@@ -227,7 +225,6 @@ def sibling_selector(stores: Stores, pod: Pod) -> LabelSelector:
 
 
 def selector_query(selector: LabelSelector) -> str:
-    """Write a selector as the value of `labelSelector`."""
     return ",".join(map(_requirement_query, selector.requirements))
 
 

@@ -30,7 +30,6 @@ class ObjectQuery(NamedTuple):
 
 
 def named(kind: WatchedKind[Any], name: str, namespace: str = "") -> ObjectQuery:
-    """Return the query for one object."""
     return ObjectQuery(kind, namespace, f"metadata.name={name}")
 
 

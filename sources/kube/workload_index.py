@@ -108,7 +108,6 @@ class WorkloadIndex:
                 )
 
     def find_pod(self, namespace: str, name: str) -> Pod | None:
-        """Return the pod of a name, or None."""
         with self._lock:
             pod: Pod | None = self._watch.get(PODS, self._named.get(namespace, {}).get(name, ""))
         return pod

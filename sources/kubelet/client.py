@@ -131,7 +131,6 @@ class KubeletClient:
         return summary, max(0.0, (response.date or time.time()) - summary.at)
 
     def close(self) -> None:
-        """Close all connections."""
         for pools in (self._pools, *self._by_name.values()):
             pools.clear()
 

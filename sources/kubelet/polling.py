@@ -23,9 +23,7 @@ class SummarySource(Protocol):
         """Return a summary and its age in seconds, or raise `KubeletError`."""
         ...
 
-    def close(self) -> None:
-        """Release all connections."""
-        ...
+    def close(self) -> None: ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -127,7 +127,6 @@ class PrometheusSource:
         return result if isinstance(result, ColumnarSeries) else matrix(result)
 
     def close(self) -> None:
-        """Close every connection."""
         self._session.close()
 
     def _with_stats(self, query: str, ask: Callable[..., object], params: dict[str, str]) -> object:

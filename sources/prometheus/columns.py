@@ -39,7 +39,6 @@ class ColumnarSeries(UserList[Series]):
 
     @staticmethod
     def of(columns: Columns) -> ColumnarSeries:
-        """Return a list of series backed by `columns`."""
         made = ColumnarSeries.__new__(ColumnarSeries)
         made.columns = columns
         return made

@@ -22,7 +22,6 @@ class CrashCollector(Collector):
         self._health = health
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the counter."""
         crashes = CounterMetricFamily(
             self._name, "Crashes of a background task by a fault of Bayplan.", labels=["task"]
         )
@@ -49,7 +48,6 @@ class GuardedCollector(Collector):
         self._groups = groups
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the metrics that can be computed."""
         metrics: list[Metric] = []
         for group in self._groups:
             with collecting(self._health):

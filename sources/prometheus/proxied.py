@@ -81,11 +81,9 @@ class ProxiedPrometheus:
         self._working_route(at)
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Run an instant query at the given time."""
         return vector(self._result("query", query=query, time=f"{at:.3f}"))
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Run a range query over the given span."""
         times = {"start": f"{span.start:.3f}", "end": f"{span.end:.3f}", "step": f"{span.step:g}"}
         return matrix(self._result("query_range", query=query, **times))
 

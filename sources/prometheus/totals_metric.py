@@ -29,7 +29,6 @@ class TotalsCollector(Collector):
             self._shown = shown
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the metrics."""
         return iter(self._metrics)
 
 

@@ -182,7 +182,6 @@ def _skipped(kind: type) -> tuple[str, ...]:
 
 
 def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
-    """Return the snapshot after a change."""
     changed = _collections(change.changed)
     removed = _collections(change.removed)
     after = {

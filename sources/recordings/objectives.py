@@ -53,7 +53,6 @@ class RecordedObjectiveReader:
         self._evaluate = evaluate
 
     def read(self, objectives: WorkloadObjectives, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
-        """Return the readings by workload."""
         wanted = {name for workload in objectives.values() for name in _names(latency_of(workload).indicator).values()}
         tables = {name: self._table(name, times) for name in wanted}
         found = {}

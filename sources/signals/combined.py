@@ -50,7 +50,6 @@ class CombinedReader:
         )
 
     def keep_in(self, store: SignalStore) -> None:
-        """Pass a store on to both readers."""
         self._objectives.keep_in(store)
         if isinstance(self._load, StoringReader):
             self._load.keep_in(store)
@@ -86,7 +85,6 @@ class CombinedReader:
         )
 
     def latest(self, at: float) -> SignalHistory:
-        """Return the latest load."""
         return self._load.latest(at)
 
     def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
@@ -102,7 +100,6 @@ class CombinedReader:
         return self._load.pod_pressure(at, span=span, limited=limited)
 
     def pods(self, resource: str, at: float) -> Grid:
-        """Return pods' usage of one resource."""
         return self._load.pods(resource, at)
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
@@ -114,7 +111,6 @@ class CombinedReader:
         return self._load.clusters(resources, at)
 
     def workloads(self, resource: str, at: float) -> Grid:
-        """Return workloads' usage of one resource."""
         return self._load.workloads(resource, at)
 
     def use_history(self, resource: str, at: float) -> UseHistory:
@@ -126,6 +122,5 @@ class CombinedReader:
         return {**self._load.failures(), **self._objectives.failures()}
 
     def close(self) -> None:
-        """Close both sources."""
         self._load.close()
         self._objectives.close()

@@ -29,7 +29,6 @@ class NodeChanges:
         return NodeChanges(changed=changed, gone=frozenset(sent.keys() - nodes.keys()))
 
     def applied_to(self, nodes: Mapping[str, Node]) -> dict[str, Node]:
-        """Return the child's nodes after these changes."""
         return {name: node for name, node in nodes.items() if name not in self.gone} | dict(self.changed)
 
 

@@ -229,7 +229,6 @@ class PrometheusUse:
         return shares
 
     def of_pods(self, resource: str, times: Floats, *, node: str | None = None) -> list[PodUse]:
-        """Return the pods' use, as described in `UseSource`."""
         query = _POD_QUERIES[resource]
         if node is not None:
             query = narrow(query, _NODE_LABELS, node_pattern([self._cluster.nodes[node]]))
@@ -316,7 +315,6 @@ class PresentUse:
         return PresentUse(self._cluster, {}, self._nodes)
 
     def of_nodes(self, past: float, report: Callable[[float], None]) -> NodeUse:  # noqa: ARG002  # part of the interface
-        """Return the nodes' present use."""
         nodes = tuple(sorted(self._cluster.nodes))
         now = np.array([self._cluster.now])
         shares = {}

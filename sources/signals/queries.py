@@ -101,7 +101,6 @@ def slo_queries(policy: Policy) -> dict[str, str]:
 
 
 def slo_name(name: str) -> str:
-    """Return the name of an indicator's query."""
     return f"slo/{name}"
 
 
@@ -345,10 +344,6 @@ class ThreadedQueryRunner:
 class SampleSource(Protocol):
     """The part of `PrometheusSource` that runs queries."""
 
-    def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Run an instant query at the given time."""
-        ...
+    def instant(self, query: str, at: float) -> Sequence[Series]: ...
 
-    def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Run a range query over the given span."""
-        ...
+    def range(self, query: str, span: Span) -> Sequence[Series]: ...

@@ -182,7 +182,6 @@ class QueryErrorLog:
         self.tell_all(dict.fromkeys(self.now().keys() - troubles.keys()) | dict(troubles))
 
     def now(self) -> Mapping[str, str]:
-        """Return the current errors by query name."""
         with self._lock:
             return dict(self._words)
 

@@ -179,7 +179,6 @@ class _SlackProcess:
         return result
 
     def end(self) -> None:
-        """Kill the process."""
         self._worker.close()
 
 

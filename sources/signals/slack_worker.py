@@ -90,7 +90,6 @@ class SlackColumns:
         self._since[row] = math.inf if since is None else since
 
     def remove(self, pod: str) -> None:
-        """Forget a pod."""
         self._workload.pop(pod, None)
         row = self._row.pop(pod, None)
         if row is not None:

@@ -41,7 +41,6 @@ class ParentStore:
         return self.kept.get(name)
 
     def save(self, name: str, data: bytes) -> None:
-        """Hand the data to the parent."""
         self.send({name: data})
 
 

@@ -23,19 +23,15 @@ class EmptyReader:
         return self.latest(at)
 
     def pods(self, resource: str, at: float) -> Grid:  # noqa: ARG002  # part of the interface
-        """Return nothing."""
         return Grid.empty()
 
     def workloads(self, resource: str, at: float) -> Grid:  # noqa: ARG002  # part of the interface
-        """Return nothing."""
         return Grid.empty()
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces:  # noqa: ARG002  # part of the interface
-        """Return nothing."""
         return Traces()
 
     def use_history(self, resource: str, at: float) -> UseHistory:  # noqa: ARG002  # part of the interface
-        """Return nothing."""
         return UseHistory()
 
     def clusters(self, resources: Iterable[str], at: float) -> None:

@@ -187,7 +187,6 @@ def parse_snapshot_json(content: bytes, file: str) -> Any:  # noqa: ANN401  # wh
 
 
 def too_deep(file: str) -> SnapshotErrors:
-    """Return the error for a document that is nested too deeply."""
     return _refused(file, "nested too deeply to be a snapshot")
 
 

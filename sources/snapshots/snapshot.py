@@ -177,7 +177,6 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
 
 
 def dump_snapshot(snapshot: Snapshot) -> bytes:
-    """Return a snapshot as JSON."""
     return ADAPTER.dump_json(document(snapshot), indent=1) + b"\n"
 
 

@@ -45,7 +45,6 @@ class Caches:
         self.drains = DrainIndex(self.watch.server_time.now)
 
     def pods_on(self, node: str) -> Iterator[Pod]:
-        """Return the pods of a node."""
         return (pod for uid in self.drains.pods_on(node) if (pod := self.watch.get(PODS, uid)) is not None)
 
     def context_of(self, pod: Pod, hold: EvictionHold | None) -> EvictionContext:

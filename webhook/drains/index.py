@@ -59,7 +59,6 @@ class DrainIndex:
             self._move(uid, set(_groups_of(change.before)), set(_groups_of(change.after)))
 
     def pods_on(self, node: str) -> list[str]:
-        """Return the pods of a node."""
         return self._members(PODS, node)
 
     def pods_of_owner(self, pod: Pod) -> list[str]:
@@ -82,7 +81,6 @@ class DrainIndex:
         return self._used.get(node, (0, 0, 0))
 
     def holds_on(self, node: str) -> list[str]:
-        """Return the holds on a node."""
         return self._members(HOLDS, node)
 
     def has_open_node(self) -> bool:

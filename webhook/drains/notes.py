@@ -44,7 +44,6 @@ class HoldNotes:
         self._nudged = threading.Event()
 
     def find(self, pod_uid: str) -> EvictionHold | None:
-        """Return a pod's latest hold."""
         new = self._unseen(pod_uid)
         return self._watched(pod_uid) if new is None else new.hold
 

@@ -51,7 +51,6 @@ class GateController:
         return next((f"no pod is gated, as pods cannot be read: {why}" for why in unread), self._failure)
 
     def run(self, stop: threading.Event) -> None:
-        """Lift gates until `stop` is set."""
         while not stop.is_set():
             if not self._watching and self._policy.current.policy.steering.gates:
                 self._watching = True

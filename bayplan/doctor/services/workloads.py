@@ -51,7 +51,6 @@ def _condition(raw: Raw, kind: str, status: str = "True") -> Raw | None:
 
 
 def is_ready(pod: Raw) -> bool:
-    """Return whether a pod is Ready."""
     return _condition(pod, "Ready") is not None
 
 

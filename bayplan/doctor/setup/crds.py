@@ -35,7 +35,6 @@ def _fields(schema: Raw, path: str) -> Iterator[str]:
 
 
 def served_versions(crd: Raw) -> dict[str, Raw]:
-    """Return the versions that a CRD serves, by name."""
     return {version["name"]: version for version in crd["spec"]["versions"] if version["served"]}
 
 

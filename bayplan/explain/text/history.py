@@ -65,7 +65,6 @@ def summarise_plan(plan: Json) -> str:
 
 
 def describe_plan(plan: Json, detail: Detail) -> Iterator[str]:
-    """Yield a plan's progress and its steps."""
     yield f"{plan['phase']}: {plan['reason'] or 'in progress'}"
     if plan["mode"] == "observe":
         yield "it is only observed, so no pod moves"

@@ -30,5 +30,4 @@ def section(title: str, lines: Iterable[str]) -> list[str]:
 
 
 def to_the_second(timestamp: str | None) -> str:
-    """Return a timestamp without its fraction of a second."""
     return re.sub(r"\.\d+Z$", "Z", timestamp or "undated")

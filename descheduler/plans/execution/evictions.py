@@ -103,7 +103,6 @@ class PlanProgressMonitor:
         self.failure = self.failure or replace(why, overtaken=False)
 
     def progress(self, cluster: Cluster) -> Progress:
-        """Return the plan's progress."""
         return progress.progress(self.plan, cluster, before=self.validated)
 
     def look(self) -> tuple[Cluster, Progress]:

@@ -85,7 +85,6 @@ class PlanGuard:
 
     @property
     def purpose(self) -> PlanPurpose:
-        """What the plan is for."""
         return self.requested_for or purpose_of(self.plan.trigger)
 
     def check_all(self) -> StopReason | None:
@@ -214,7 +213,6 @@ class RepairStop:
     reason: StopReason | None = None
 
     def is_set(self) -> bool:
-        """Return whether the solve must stop."""
         self.reason = self.reason or self.watcher.guard.check_process() or self.watcher.poll()
         return self.reason is not None
 
@@ -227,7 +225,6 @@ class BlockingSolveStop:
     abort_watcher: AbortWatcher
 
     def is_set(self) -> bool:
-        """Return whether the solve must stop."""
         return (
             self.cancelled.is_set()
             or self.abort_watcher.guard.check_process() is not None

@@ -274,7 +274,6 @@ def _matching_all(terms: AffinityTerms, crowd: PodIndex, layout: ProblemLayout) 
 
 
 def _matches_itself(pod: Pod, layout: ProblemLayout) -> bool:
-    """Return whether a pod matches all of its own affinity terms."""
     return all(term_matches_pod(term, pod, layout.cluster, unknown=False) for term in pod.constraints.affinity)
 
 

@@ -79,7 +79,6 @@ class ProblemLayout:
 
     @property
     def cluster(self) -> Cluster:
-        """The underlying cluster snapshot."""
         return self.context.cluster
 
     @cached_property
@@ -125,7 +124,6 @@ class ProblemLayout:
         return {pod.uid: at for at, pod in enumerate(self.pods)}
 
     def numbers(self, pods: Iterable[Pod]) -> tuple[int, ...]:
-        """Return the sorted item numbers of these pods."""
         return tuple(sorted(self.number[pod.uid] for pod in pods))
 
     def domains(self, key: str) -> Domains:
@@ -197,7 +195,6 @@ class Amounts:
 
     @staticmethod
     def of(rows: Sequence[ResourceRow], layout: ProblemLayout) -> Amounts:
-        """Return the amounts of these resources."""
         sites = range(len(layout.rows.nodes))
         return Amounts(
             resources=tuple(row.resource for row in rows),
@@ -207,7 +204,6 @@ class Amounts:
         )
 
     def plus(self, other: Amounts) -> Amounts:
-        """Return these amounts with the resources of `other` appended."""
         return Amounts(
             resources=self.resources + other.resources,
             requests=tuple(a + b for a, b in zip(self.requests, other.requests, strict=True)),
@@ -301,7 +297,6 @@ class ResourceDemand:
 
     @staticmethod
     def of(layout: ProblemLayout) -> ResourceDemand:
-        """Return the demand for resources and attach slots."""
         amounts = requested(layout).plus(attachment_amounts(layout))
         others = [at for at, name in enumerate(amounts.resources) if name not in {CPU, MEMORY}]
         present = _present(amounts, layout)

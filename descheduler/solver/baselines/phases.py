@@ -59,12 +59,10 @@ class PhaseResult:
 
     @property
     def solved(self) -> bool:
-        """Whether there is a solution."""
         return self.status in {cp_model.OPTIMAL, cp_model.FEASIBLE}
 
     @property
     def optimal(self) -> bool:
-        """Whether the solution is proven optimal."""
         return self.status == cp_model.OPTIMAL
 
     @property
@@ -107,7 +105,6 @@ class BaselineRun:
         self.path.append(solution.point(self.problem, plan, at=time.monotonic() - self.began))
 
     def conclude(self, plan: Assignment, *, solver: str, proven: bool) -> Solution:
-        """Return the run's answer."""
         findings = SolverReport(
             solver=solver,
             proven=proven,

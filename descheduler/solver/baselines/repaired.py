@@ -33,7 +33,6 @@ class Metric:
     constant: int = 0
 
     def minus(self, other: Metric, *, times: int) -> Metric:
-        """Return `self - times * other`."""
         taken = tuple((x, -times * weight) for x, weight in other.terms)
         return Metric(self.terms + taken, self.constant - times * other.constant)
 
@@ -116,7 +115,6 @@ class PodModel:
         return Metric(tuple(terms), len(running))
 
     def lost(self, tiers: Iterable[int]) -> Metric:
-        """Return the number of evicted pods in these tiers."""
         wanted = set(tiers)
         return Metric(
             tuple(
@@ -148,7 +146,6 @@ class PodModel:
         self._turns.append(turn)
 
     def floor(self, metric: Metric, least: int) -> None:
-        """Require `metric >= least` permanently."""
         self.cp.add_linear_constraint(metric.expression(), least, _MOST)
 
     def end_turn(self) -> None:
@@ -178,7 +175,6 @@ class PodModel:
                 yield x, int(node == chosen)
 
     def value(self, metric: Metric, plan: Assignment) -> int:
-        """Evaluate a metric for a plan."""
         values = {x.index: value for x, value in self._values(plan)}
         return metric.constant + sum(weight * values[x.index] for x, weight in metric.terms)
 

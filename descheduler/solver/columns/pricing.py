@@ -47,7 +47,6 @@ class Knapsacks:
 
     @property
     def nodes(self) -> int:
-        """The number of nodes."""
         return len(self.room)
 
     def values(self, prices: Reals) -> Reals:
@@ -61,7 +60,6 @@ class Knapsacks:
 
 
 def build_knapsacks(frame: Subproblem) -> Knapsacks:
-    """Return the knapsacks of the full subproblem."""
     tables = frame.prepared.tables
     shape = (len(frame.sites), len(frame.kinds))
     own = np.zeros(shape, dtype=np.int64)

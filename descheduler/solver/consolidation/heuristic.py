@@ -41,7 +41,6 @@ class HeuristicSearch:
         self.incumbent = Incumbent(self.placer, self.knapsack, stop)
 
     def stages(self) -> dict[str, Callable[[], None]]:
-        """Return the stages in order, by name."""
         return {"closed": self.empty_closed, "totals": self.fill, "local": self.improve}
 
     def choose(self, allowed: Bools, required: Bools) -> Choice | None:  # noqa: ARG002 - for subclasses

@@ -27,7 +27,6 @@ class OptimisingSearch(HeuristicSearch):
         self._settled = False  # whether the last exact model has no better plan
 
     def stages(self) -> dict[str, Callable[[], None]]:
-        """Return the stages in order, by name."""
         return {
             "closed": self.empty_closed,
             "totals": self.fill,

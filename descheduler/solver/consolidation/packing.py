@@ -57,7 +57,6 @@ class Packing:
         return Score(self._closed, self._weight, -self.cost)
 
     def pods_on(self, node: int) -> list[int]:
-        """Return the pods that the plan has on a node."""
         pods: list[int] = self.slots[node, : self._count[node]].tolist()
         return pods
 
@@ -84,7 +83,6 @@ class Packing:
                 self._put(pod, node)
 
     def move(self, pod: int, node: int) -> None:
-        """Move a pod to a node, or to `NOWHERE`."""
         self._log.append((pod, self.where[pod]))
         self._put(pod, node)
 

@@ -44,7 +44,6 @@ class SmallSolver:
         self._settings = CpSatSettings(limit=_EFFORT, workers=1, seed=seed, deterministic=True)
 
     def is_set(self) -> bool:
-        """Whether to stop."""
         return self._clock.over()
 
     def __call__(self, builder: ModelBuilder, objective: Sum) -> tuple[Values | None, int]:

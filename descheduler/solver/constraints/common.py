@@ -135,6 +135,5 @@ def allow_arrivals_if(builder: ModelBuilder, region: DomainSums, condition: int)
 
 
 def forbid_arrivals(builder: ModelBuilder, region: DomainSums) -> None:
-    """Forbid arrivals in the domain."""
     for arrival, _ in region.coming:
         builder.at_most(arrival, 0)

@@ -67,7 +67,6 @@ class Sum:
     constant: int = 0
 
     def add(self, variable: int, coefficient: int = 1) -> None:
-        """Add one term."""
         self.variables.append(variable)
         self.coefficients.append(coefficient)
 
@@ -77,7 +76,6 @@ class Sum:
             self.add(variable, coefficient)
 
     def plus(self, other: Sum, factor: int = 1) -> Sum:
-        """Return `self + factor * other`."""
         return Sum(
             [*self.variables, *other.variables],
             [*self.coefficients, *(factor * coefficient for coefficient in other.coefficients)],
@@ -85,7 +83,6 @@ class Sum:
         )
 
     def value(self, values: Sequence[int]) -> int:
-        """Evaluate the sum."""
         terms = zip(self.variables, self.coefficients, strict=True)
         return self.constant + sum(coefficient * values[variable] for variable, coefficient in terms)
 
@@ -167,7 +164,6 @@ class ModelBuilder:
         domain.extend([LEAST, most])
 
     def minimise(self, total: Sum) -> None:
-        """Set the objective to minimise."""
         self._proto.clear_objective()
         objective = self._proto.objective
         objective.vars.extend(total.variables)
@@ -248,7 +244,6 @@ class Subproblem:
 
 
 def full_subproblem(prepared: PreparedProblem, where: Ints) -> Subproblem:
-    """Return the subproblem of all pods and nodes."""
     return build_subproblem(
         prepared, where, pods=np.ones(len(where), dtype=np.bool_), sites=np.arange(len(prepared.tables.room))
     )
@@ -366,7 +361,6 @@ class ModelVariables:
 
 
 def add_variables(builder: ModelBuilder, frame: Subproblem) -> ModelVariables:
-    """Add a subproblem's variables to the model."""
     classes = frame.prepared.classes
     most = frame.most.tolist()
     present = frame.present.tolist()

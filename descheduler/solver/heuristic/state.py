@@ -81,7 +81,6 @@ class WorkingPlan:
             self._put(pod, place)
 
     def move(self, pod: int, place: int) -> None:
-        """Move a pod to a node, or to `NOWHERE`."""
         self._undo_log.append((pod, int(self.where[pod])))
         self._put(pod, place)
 

@@ -17,7 +17,6 @@ PAUSED: Final = "paused"
 
 
 def is_paused(policy: Policy, controls: Controls) -> bool:
-    """Return whether evictions are paused, by `bayplan pause` or by the policy."""
     return controls.pause is not None or policy.eviction.paused
 
 

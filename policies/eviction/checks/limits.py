@@ -169,7 +169,6 @@ def _is_overtaken(begun: Candidate, limit: Limit, context: EvictionContext) -> b
 
 
 def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -> LimitKey:
-    """Return the key under which a limit counts a candidate's eviction."""
     return limit_key(limit, workload=context.ref(candidate), namespace=candidate.pod.namespace, node=candidate.node)
 
 

@@ -387,7 +387,6 @@ SAFETY_CHECKS: Final[tuple[SafetyCheck, ...]] = (
 
 @cache
 def checks_with(trait: Trait) -> frozenset[str]:
-    """Return the names of the checks that have a trait."""
     return frozenset(check.name for check in SAFETY_CHECKS if trait in check.traits)
 
 

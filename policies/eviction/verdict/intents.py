@@ -192,12 +192,10 @@ DRAIN: Final = Intent(
 
 
 def intent_for(rule: str, action: Action, policy: Policy) -> Intent:
-    """Return the intent of a rule's single moves."""
     return _BY_URGENCY[policy.urgency_of(rule)] if action is Action.MOVE else RESTART
 
 
 def intent_of(candidate: Candidate, policy: Policy) -> Intent:
-    """Return the intent of a single move."""
     if candidate.is_correction:
         return CORRECTION
     if isinstance(candidate.gain, OverloadGain) and candidate.gain.counts_cures:

@@ -48,7 +48,6 @@ class PlanPurpose:
     switch_off: ClassVar[str] = ""
 
     def is_enabled(self, policy: Policy) -> bool:
-        """Return whether the policy asks for these plans."""
         raise NotImplementedError
 
     def is_enforced(self, policy: Policy) -> bool:
@@ -115,7 +114,6 @@ class PlacePendingPods(PlanPurpose):
     may_repair = True
 
     def is_enabled(self, policy: Policy) -> bool:
-        """Return whether `plan.trigger` is set."""
         return policy.plan.trigger != "off"
 
 
@@ -146,7 +144,6 @@ class RelieveNodes(PlanPurpose):
     gain: OverloadGain | None = None
 
     def is_enabled(self, policy: Policy) -> bool:
-        """Return whether `plan.relief` is set."""
         return policy.plan.relief
 
     def intent_of(self, entry: PlanEntry) -> Intent:

@@ -47,7 +47,6 @@ class KeepRoomFree(PlanPurpose):
     switch_off = "plan.room.maxMoves: 0"
 
     def is_enabled(self, policy: Policy) -> bool:
-        """Return whether `plan.keepRoom` has an entry."""
         return bool(policy.plan.keep_room)
 
     def period(self, policy: Policy) -> float:

@@ -32,5 +32,4 @@ def purpose_of(trigger: str) -> PlanPurpose:
 
 
 def enabled_purposes(policy: Policy) -> list[PlanPurpose]:
-    """Return the purposes for which the policy asks for plans."""
     return [purpose for purpose in PURPOSES if purpose.is_enabled(policy)]

@@ -48,7 +48,6 @@ class MendViolations(PlanPurpose):
     misplaced: Mapping[str, MisplacedPod] = field(default_factory=dict)
 
     def is_enabled(self, policy: Policy) -> bool:
-        """Return whether `plan.violations` is set."""
         return policy.plan.violations
 
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:

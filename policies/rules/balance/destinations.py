@@ -56,7 +56,6 @@ def may_propose(pod: Pod, given: RuleInput) -> bool:
 
 
 def optional_candidate(pod: Pod, reason: str, given: RuleInput, *, gain: Gain | None = None) -> Candidate:
-    """Return the candidate for an optional move."""
     return given.candidate(pod, reason, gain=gain).noting(is_optional=True)
 
 

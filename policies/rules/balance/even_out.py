@@ -52,7 +52,6 @@ _PROTECTING: Final = tuple(
 
 
 def build(_settings: RuleSettings) -> Rule:
-    """Return the rule."""
     return Rule(
         propose=_propose,
         needs_signals=False,

@@ -106,7 +106,6 @@ class _Levels:
 
 
 def build(settings: LowNodeUtilizationRule) -> Rule:
-    """Return the rule with these thresholds."""
     return Rule(propose=partial(_propose, settings), needs_signals=False, rations=True)
 
 

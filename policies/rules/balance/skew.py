@@ -186,11 +186,9 @@ class ReplicaSkew:
         return np.asarray(np.min([self._occupancy.allocatable(name) / asked[name] for name in asked], axis=0))
 
     def count_on(self, node: str) -> int:
-        """Return the number of pods on a node."""
         return int(self.counts[self._occupancy.rows.row[node]])
 
     def count_in_zone(self, node: str) -> int:
-        """Return the number of pods in a node's zone."""
         return int(self._in_zone[self._occupancy.rows.row[node]])
 
     def surplus_on(self, node: str) -> int:

@@ -57,7 +57,6 @@ def _propose(aim: Aim, find: _Finder, given: RuleInput) -> Iterator[Proposal]:
 
 
 def _open_nodes(pod: Pod, occupancy: Occupancy) -> Mask:
-    """Return the nodes that allow a pod and have room for it."""
     return preferences.allowed_nodes(pod, occupancy) & preferences.with_room(pod, occupancy)
 
 

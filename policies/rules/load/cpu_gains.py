@@ -48,7 +48,6 @@ def node_cpu(analysis: SignalAnalysis, node: str, scores: Mapping[str, float]) -
 
 
 def cores_of(analysis: SignalAnalysis, pod: Pod, scores: Mapping[str, float]) -> float:
-    """Return the cores that a measured pod uses."""
     return scores[str(pod)] * full_cores(analysis, pod.node or "")
 
 

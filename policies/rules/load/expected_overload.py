@@ -28,7 +28,6 @@ What to do: Add nodes.
 
 
 def build(settings: ExpectedOverloadRule) -> Rule:
-    """Return the rule for these settings."""
     return Rule(propose=partial(propose, settings=settings))
 
 

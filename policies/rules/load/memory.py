@@ -47,7 +47,6 @@ _SAME_LEVEL: Final = 0.01  # of a node's score; arbitrary
 
 
 def build(settings: MemoryRule) -> Rule:
-    """Return the rule for these settings."""
     return Rule(propose=partial(_propose, settings))
 
 

@@ -71,7 +71,6 @@ class _Miss(NamedTuple):
 
 
 def build(settings: ObjectivesRule) -> Rule:
-    """Return the rule for these settings."""
     return Rule(propose=partial(_propose, settings=settings), rations=True)
 
 

@@ -52,7 +52,6 @@ class RecentLatency:
 
     @staticmethod
     def of(objective: Objective, index: int) -> RecentLatency:
-        """Return the samples of one of an objective's subjects."""
         times, slacks = objective.slack_history(index)
         latencies = log_ratios(slacks - objective.slo.evict_below)
         return RecentLatency(times, latencies, history_begins=objective.samples.times.item(0))

@@ -12,7 +12,6 @@ from policies.values.workload_kinds import first_in_line
 
 
 def kinds_of(services: Iterable[str], seen: SignalAnalysis, known: Tolerances) -> dict[str, str]:
-    """Return the kinds of these services, as far as they are known."""
     kinds = {**known.kinds, **_present_kinds(seen)}
     return {name: kinds[name] for name in services if name in kinds}
 

@@ -36,7 +36,6 @@ _MANY_RESTARTS = 5  # few pods have more, so these are indexed
 
 
 def build_too_many_restarts(settings: TooManyRestarts) -> Rule:
-    """Return the rule `tooManyRestarts`."""
     state = f", or is not in the state {' or '.join(settings.states)}" if settings.states else ""
     otherwise = f"the pod has fewer than {format_count(settings.threshold, 'restart')}{state}"
     return _rule(
@@ -48,7 +47,6 @@ def build_too_many_restarts(settings: TooManyRestarts) -> Rule:
 
 
 def build_failed_pods(settings: FailedPods) -> Rule:
-    """Return the rule `failedPods`."""
     how = " in one of the listed ways" if settings.reasons or settings.exit_codes else ""
     otherwise = f"the pod has not failed{how}, or is younger than {format_duration(settings.older_than)}"
     return _rule(
@@ -60,7 +58,6 @@ def build_failed_pods(settings: FailedPods) -> Rule:
 
 
 def build_pod_lifetime(settings: PodLifetime) -> Rule:
-    """Return the rule `podLifetime`."""
     filters = {"state": settings.states, "condition": settings.conditions, "exit code": settings.exit_codes}
     misses = [f"has no listed {name}" for name, listed in filters.items() if listed]
     misses += [] if settings.older_than is None else [f"is not older than {format_duration(settings.older_than)}"]

@@ -190,13 +190,11 @@ class PodController:
 
 
 def decode_deployment(raw: _Raw) -> PodController:
-    """Read a Deployment."""
     rollout = _stale(raw) or _replacing(raw) or _scaling(raw)
     return _controller(DEPLOYMENT, raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw, "rollingUpdate"))
 
 
 def decode_rollout(raw: _Raw) -> PodController:
-    """Read an Argo Rollout."""
     spec = raw["spec"]
     canary = (raw["spec"].get("strategy") or {}).get("canary")
     plain = (
@@ -251,19 +249,16 @@ def decode_replica_set(raw: _Raw) -> PodController:
 
 
 def decode_stateful_set(raw: _Raw) -> PodController:
-    """Read a StatefulSet."""
     rollout = _stale(raw) or _rolling_stateful_set(raw) or _scaling(raw)
     revision = (raw.get("status") or {}).get("updateRevision")
     return _controller(STATEFUL_SET, raw, wanted=_wanted(raw), rollout=rollout, update_revision=revision or None)
 
 
 def decode_daemon_set(raw: _Raw) -> PodController:
-    """Read a DaemonSet."""
     return _controller(DAEMON_SET, raw, rollout=_stale(raw))
 
 
 def decode_job(raw: _Raw) -> PodController:
-    """Read a Job."""
     return _controller(JOB, raw)
 
 

@@ -17,7 +17,6 @@ _ATTRIBUTES: Final[DecodeCache[_Raw]] = DecodeCache(dict)  # most are the same o
 
 
 def decode_class(raw: _Raw) -> DeviceClass:
-    """Decode a DeviceClass."""
     return DeviceClass(selectors=_selectors(raw.get("spec") or {}), resources=decode_device_class(raw))
 
 
@@ -26,7 +25,6 @@ def _selectors(raw: _Raw) -> tuple[str, ...]:
 
 
 def decode_slice(raw: _Raw) -> ResourceSlice:
-    """Decode a ResourceSlice."""
     spec = raw["spec"]
     pool = intern(spec["driver"]), intern(spec["pool"]["name"])
     return ResourceSlice(
@@ -63,7 +61,6 @@ def decode_taint_rule(raw: _Raw) -> tuple[DeviceId, ...]:
 
 
 def decode_claim_template(raw: _Raw) -> ClaimSpec:
-    """Decode a ResourceClaimTemplate."""
     return _SPECS.of(raw["spec"]["spec"].get("devices") or {})
 
 

@@ -338,7 +338,6 @@ def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
 
 
 def running_containers(spec: _Raw) -> list[_Raw]:
-    """Return a pod's containers and sidecars."""
     running: list[_Raw] = spec["containers"]
     if init := spec.get("initContainers"):
         return [*running, *(container for container in init if container.get("restartPolicy") == "Always")]

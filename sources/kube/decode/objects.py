@@ -39,7 +39,6 @@ _KUBELET_CONDITIONS: Final = frozenset({"MemoryPressure", "DiskPressure", "PIDPr
 
 
 def decode_node(raw: _Raw) -> Node:
-    """Read a node."""
     metadata = raw["metadata"]
     spec = raw.get("spec") or {}
     status = raw.get("status") or {}
@@ -106,7 +105,6 @@ def decode_device_class(raw: _Raw) -> tuple[str, ...]:
 
 
 def decode_namespace(raw: _Raw) -> Namespace:
-    """Read a namespace."""
     metadata = raw["metadata"]
     annotations = relevant_annotations(metadata.get("annotations"))
     terminating = bool(metadata.get("deletionTimestamp"))
@@ -175,7 +173,6 @@ _NO_PROVISIONER: Final = "kubernetes.io/no-provisioner"
 
 
 def decode_claim(raw: _Raw) -> Claim:
-    """Decode a PersistentVolumeClaim."""
     metadata = raw["metadata"]
     spec = raw.get("spec") or {}
     return Claim(
@@ -193,7 +190,6 @@ def decode_claim(raw: _Raw) -> Claim:
 
 
 def decode_volume(raw: _Raw) -> Volume:
-    """Decode a PersistentVolume."""
     spec = raw["spec"]
     terms = node_terms((spec.get("nodeAffinity") or {}).get("required"))
     disk = _attached(spec)
@@ -249,7 +245,6 @@ def _is_one_node(term: NodeSelectorTerm) -> bool:
 
 
 def decode_storage_class(raw: _Raw) -> StorageClass:
-    """Read a storage class."""
     return StorageClass(
         name=intern(raw["metadata"]["name"]),
         waits_for_first_consumer=raw.get("volumeBindingMode") == "WaitForFirstConsumer",

@@ -30,7 +30,6 @@ def encode_consolidation(report: ConsolidationReport) -> dict[str, Any]:
 
 
 def encode_closed(nodes: Sequence[ClosedNode]) -> list[dict[str, Any]]:
-    """Return the closed nodes as they are stored."""
     return [{"name": node.name, "deadline": rfc3339(node.deadline), "pods": node.pods} for node in nodes[:MOST_NODES]]
 
 

@@ -8,7 +8,6 @@ from policies.values.gains import Followed, FollowedMove, Miss, PodUse
 
 
 def encode_followed(followed: Followed) -> dict[str, Any]:
-    """Return them as JSON values."""
     moves = {
         name: {
             "times": [round(move.at), round(move.settled_at), round(move.measured_at)],

@@ -25,7 +25,6 @@ def encode_sightings(seen: Sightings, *, first: Container[str] = ()) -> str:
 
 
 def decode_sightings(report: Mapping[str, Any]) -> Sightings:
-    """Return the sightings of a report's last run."""
     run = (report.get("status") or {}).get("lastRun") or {}
     return Sightings(at=unix_seconds_or_none(run.get("at")) or 0.0, since=decode_since(report))
 

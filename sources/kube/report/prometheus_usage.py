@@ -21,5 +21,4 @@ def decode_run_usage(report: Mapping[str, Any]) -> dict[int, QueryUsage]:
 
 
 def encode_run_usage(runs: Mapping[int, QueryUsage]) -> str:
-    """Return the annotation for the last of these runs."""
     return " ".join(",".join(map(str, (at, *usage))) for at, usage in [*runs.items()][-_MOST_RUNS:])

@@ -27,7 +27,6 @@ def decode_daily_totals(report: Mapping[str, Any]) -> Totals | None:
 
 
 def encode_account(account: Account) -> str:
-    """Return the annotation's text."""
     marks = sorted(account.marks.items(), key=lambda item: (item[1].minute, item[0]))
     stored = {
         "since": int(account.totals.since),

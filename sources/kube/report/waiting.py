@@ -11,7 +11,6 @@ from sources.kube.decode.fields import rfc3339, unix_seconds, unix_seconds_or_no
 
 
 def encode_overloads(overloads: Mapping[str, NodeOverload]) -> list[dict[str, Any]]:
-    """Return `lastRun.overloads`."""
     return [
         {"node": node, "resource": found.resource, "score": round(found.score, 3), "since": rfc3339(found.since)}
         for node, found in overloads.items()
@@ -19,7 +18,6 @@ def encode_overloads(overloads: Mapping[str, NodeOverload]) -> list[dict[str, An
 
 
 def encode_misses(misses: Mapping[str, OpenMiss]) -> list[dict[str, Any]]:
-    """Return `lastRun.misses`."""
     return [
         {"service": service, "nodes": [*miss.nodes], "lastsAt": rfc3339(miss.lasts_at)}
         | ({"request": asdict(miss.request)} if miss.request else {})
@@ -28,7 +26,6 @@ def encode_misses(misses: Mapping[str, OpenMiss]) -> list[dict[str, Any]]:
 
 
 def decode_misses(run: Mapping[str, Any]) -> dict[str, OpenMiss]:
-    """Read `lastRun.misses`."""
     return {
         stored["service"]: OpenMiss(
             nodes=tuple(stored["nodes"]),

@@ -17,7 +17,6 @@ _SECONDS: Final = 5.0
 
 
 def is_extended(admission_policy: Mapping[str, Any] | None) -> bool:
-    """Return whether a ValidatingAdmissionPolicy is marked as `extended`."""
     return (
         admission_policy is not None
         and (admission_policy["metadata"].get("annotations") or {}).get(_KIND) == "extended"

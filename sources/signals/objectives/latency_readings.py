@@ -62,7 +62,6 @@ def in_force(objectives: WorkloadObjectives) -> dict[str, WorkloadObjective]:
 
 
 def latency_of(workload: WorkloadObjective) -> LatencyObjective:
-    """Return the objective of a workload that is `in_force`."""
     assert workload.latency is not None  # noqa: S101  # narrows the type
     return workload.latency
 

@@ -23,19 +23,15 @@ class FailFastSource:
 
     @property
     def dated(self) -> DateHeader | None:
-        """The most recent Date header."""
         return self._source.dated
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Run an instant query at the given time."""
         return self._ask(lambda: self._source.instant(query, at), at)
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Run a range query over the given span."""
         return self._ask(lambda: self._source.range(query, span), span.end)
 
     def close(self) -> None:
-        """Close connections."""
         self._source.close()
 
     def _ask(self, run: Callable[[], Sequence[Series]], at: float) -> Sequence[Series]:

@@ -45,20 +45,16 @@ class SparingSource:
 
     @property
     def dated(self) -> DateHeader | None:
-        """The most recent Date header."""
         return self._source.dated
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Run an instant query at the given time."""
         return self._answer(query, lambda text: self._source.instant(text, at), at=at, steps=1)
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Run a range query over the given span."""
         steps = 1 + round((span.end - span.start) / span.step)
         return self._answer(query, lambda text: self._source.range(text, span), at=span.end, steps=steps)
 
     def close(self) -> None:
-        """Close connections."""
         self._source.close()
 
     def _answer(self, query: str, ask: RunQuery, *, at: float, steps: int) -> Sequence[Series]:

@@ -56,13 +56,9 @@ class QuerySource(SampleSource, Protocol):
     """The part of `PrometheusSource` that readers use."""
 
     @property
-    def dated(self) -> DateHeader | None:
-        """Return the most recent Date header."""
-        ...
+    def dated(self) -> DateHeader | None: ...
 
-    def close(self) -> None:
-        """Close connections."""
-        ...
+    def close(self) -> None: ...
 
 
 class PrometheusReader:
@@ -199,7 +195,6 @@ class PrometheusReader:
         return self._history(found, workloads=False)
 
     def pods(self, resource: str, at: float) -> Grid:
-        """Return pods' usage of one resource."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, ("pod", "pod_age"), resource=resource)
         found = self._read_pods(texts, at)
@@ -333,7 +328,6 @@ class PrometheusReader:
         return None
 
     def workloads(self, resource: str, at: float) -> Grid:
-        """Return workloads' usage of one resource."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, ("workload",), resource=resource)
         return self._grid(self._reported(self._read_latest(texts, at)), f"{resource}.workload")
@@ -370,7 +364,6 @@ class PrometheusReader:
         return dict(self._troubles.now())
 
     def close(self) -> None:
-        """Close threads and connections."""
         self._sampling.close()
         self._asker.close()
         self._source.close()

@@ -24,7 +24,6 @@ class NameResolvers:
         return name in self._summed
 
     def of(self, name: str) -> NameResolver:
-        """Return the resolver for a query name."""
         if name.startswith("slo/"):
             return self._workloads if name.removesuffix(".age") in self._by_workload else self._pods
         field = name.rpartition(".")[2]

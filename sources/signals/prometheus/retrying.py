@@ -77,19 +77,15 @@ class RetryingSource:
 
     @property
     def dated(self) -> DateHeader | None:
-        """The most recent Date header."""
         return self._source.dated
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Run an instant query at the given time."""
         return self._with_retries(partial(self._source.instant, query, at))
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Run a range query over the given span."""
         return self._with_retries(partial(self._source.range, query, span))
 
     def close(self) -> None:
-        """Close connections."""
         self._source.close()
 
     def _with_retries(self, send: Callable[[], Sequence[Series]]) -> Sequence[Series]:

@@ -96,7 +96,6 @@ class QueryRound:
         return [name for name in _IO_QUERIES if has_others and self.has_failed(name)]
 
     def grid(self, name: str, *, stale_after: float) -> Grid:
-        """Return a query's values with their ages."""
         age = queries.age_name(name, self.texts)
         ages = None
         if age is not None:

@@ -224,7 +224,6 @@ def _with_whole_workloads(answer: Sequence[Series], query: str, ask: RunQuery) -
 
 
 def _joined(answers: Sequence[Sequence[Series]]) -> Sequence[Series]:
-    """Join answers, as columns if all of them are."""
     columns = [
         answer.columns for answer in answers if isinstance(answer, ColumnarSeries) and answer.columns is not None
     ]
