@@ -1,6 +1,5 @@
 """`bayplan doctor` on the real control plane: silent on a healthy installation, and right about each planted fault."""
 
-# ruff: noqa: D102  # tests are in a class only to share an installation
 import json
 import shlex
 import threading

@@ -4,7 +4,7 @@ Unlike in a user's cluster, the images have another base, and the upgrade change
 compared with tracked connections, the nodes' load is made up, DNS is dnsmasq, and kubeadm is 1.34.
 """
 
-# ruff: noqa: D101, D102, RUF012  # the classes only group tests
+# ruff: noqa: D101, RUF012  # the classes only group tests
 
 import functools
 import os

@@ -8,7 +8,6 @@ Load is made up, a checkout stands in for the images, the test starts the CronJo
 enforced. AKS Automatic, Fargate, OpenShift and Talos are only imitated.
 """
 
-# ruff: noqa: D102  # `Way` says what the methods do
 import pytest
 import yaml
 

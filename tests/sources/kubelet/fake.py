@@ -1,7 +1,5 @@
 """Kubelets whose counters grow at the rates that a test sets, in the Summary API's own format."""
 
-# ruff: noqa: D102  # the classes say what their methods do
-
 from collections import Counter
 from dataclasses import dataclass, field
 
