@@ -120,19 +120,17 @@ def downtime(text):
     return [with_bayplan, str(round(int(alone) / 60))]
 
 
-def cure(text):
-    """Return the seconds to the eviction, the percentile, and its value during the trouble and afterwards."""
-    _, during, after, seconds, *_ = figures(re.search(r"(?m)^\| one of three replicas moves (.*)", text)[1])
-    return [seconds, "99", during, after]
+def beside_karpenter():
+    measured = linked_section("docs/measurements/results.md", "consolidation-with-karpenter")
+    return re.search(r"(\d+) to (\d+)%", measured).groups()
 
 
 # By link text: the headline's figures, from the linked section.
 HEADLINES = {
-    "Latency": cure,
-    "Overload": generated("less-overload"),
+    "Overload": lambda text: [*generated("less-overload")(text), re.search(r"peaks at (\d+)% CPU", text)[1]],
     "Pending pods": generated("scheduled"),
     "Drains": downtime,
-    "Fewer nodes": generated("nodes-saved"),
+    "Fewer nodes": lambda text: [*generated("nodes-saved")(text), *beside_karpenter()],
 }
 
 
@@ -144,8 +142,19 @@ def test_headline_has_the_figures_of_its_page(name):
     assert figures(without_settings) == HEADLINES[name](linked_section(page, anchor))
 
 
+def test_readme_leads_with_the_annotation_and_its_cure_on_real_nodes():
+    lead = README.partition("\n## ")[0]
+    measured = linked_section("docs/measurements/methods.md", "slow-services")
+    row = re.search(r"(?m)^\| one of three replicas moves (.*)", measured)[1]
+    _, during, after, seconds, failed, *_ = figures(row)
+
+    assert "bayplan.dev/latency=" in lead
+    assert f"after {seconds} s. The p99 fell **from {during} to {after} ms**, and no request failed" in lead
+    assert failed == "0"
+
+
 def test_every_headline_is_checked():
-    assert re.findall(r"(?m)^\* \[?([\w ]*)", section("What it gains")) == list(HEADLINES)
+    assert re.findall(r"(?m)^\* \[?([\w ]*)", section("What else it gains")) == list(HEADLINES)
 
 
 @pytest.mark.parametrize("page", ["README.md", "docs/is-it-for-you.md"])

@@ -50,8 +50,8 @@ OVERLOADED, SLOW, UNLISTED, WITH_CHECKOUT, WITH_DNS = (f"node-{number}" for numb
 ASSESS, INSTALL, UPGRADE = guide.quick_start()
 ENFORCE, *FURTHER_BLOCKS = guide.readme_values()
 STATUS, DOCTOR = "bayplan status", "bayplan doctor"
+SET_OBJECTIVE = guide.readme_command("bayplan.dev/latency")
 # The README leaves these to the pages of the tasks.
-SET_OBJECTIVE = f"kubectl -n {SHOP} annotate deployment {SERVICE} 'bayplan.dev/latency=p99 <= 250ms'"
 DRAIN = "kubectl drain NODE --ignore-daemonsets"
 PLANS = f"kubectl -n {NAMESPACE} get placementplans"
 HOLDS = f"kubectl -n {NAMESPACE} get evictionholds"
