@@ -53,7 +53,6 @@ class LazyGroup(click.Group):
         return cast("click.Command", getattr(sys.modules[lazy.module], lazy.attribute))
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002  # click's
-        """List the commands and their help lines without importing them."""
         with formatter.section("Commands"):
             formatter.write_dl([(name, lazy.help) for name, lazy in self.table.items()])
 

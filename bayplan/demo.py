@@ -85,14 +85,12 @@ def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, hei
 
 
 def demand_bar(demand: float) -> Text:
-    """Render CPU demand as a bar and a percentage."""
     filled = min(_BAR_WIDTH, round(_BAR_WIDTH * demand / _FULL_BAR))
     style = "bold red" if demand > 1.0 else "yellow" if demand > 0.8 else "green"  # noqa: PLR2004  # nearly full
     return Text(f"{'█' * filled}{'·' * (_BAR_WIDTH - filled)} {demand:.0%}", style=style)
 
 
 def comparison_table(alone: ScenarioRun, ours: ScenarioRun) -> Table:
-    """Return a table that compares the two runs side by side."""
     table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
     for heading in ("", "kube-scheduler alone", "with Bayplan"):
         table.add_column(heading, no_wrap=True)

@@ -58,7 +58,6 @@ class TextLines(logging.Formatter):
     """Formats log records as text: `2026-01-02T03:04:05.678Z INFO  sources.kube: message key=value`."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """Return the record as one line, followed by its traceback if it has one."""
         extras = "".join(f" {name}={value}" for name, value in _extras(record).items())
         line = f"{_log_timestamp(record)} {record.levelname:<7} {record.name}: {record.getMessage()}{extras}"
         traceback = self.formatException(record.exc_info).split("\n") if record.exc_info else ()

@@ -119,7 +119,6 @@ class _Kubeconfig(click.Path):
         self._unless = unless
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:  # noqa: ANN401  # click's signature
-        """Validate the path and return it unchanged."""
         if self._only_with is not None and ctx is not None and not ctx.params.get(self._only_with):
             return Path(value)
         if self._unless is not None and ctx is not None and isinstance(_first(ctx.params.get(self._unless)), Path):

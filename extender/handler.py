@@ -266,7 +266,6 @@ class ExtenderHandler:
             return None
 
     def preempt(self, pod: Pod, candidates: Mapping[str, Victims]) -> PreemptDecision:
-        """Decide on which of the candidate nodes a pod may preempt."""
         if self._state.detours.vetoes(pod, candidates):
             return PreemptDecision(veto=_ON_DETOUR)
         options = [*starmap(self._state.nodes.option, candidates.items())]

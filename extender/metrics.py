@@ -109,6 +109,5 @@ class RequestMetrics:
             self.emptied.inc()
 
     def preempted(self, decision: PreemptDecision) -> None:
-        """Count a preempt call by its outcome."""
         outcome = "vetoed" if decision.veto or not decision.kept else "exempt" if decision.exempt else "passed"
         self.preemptions.labels(outcome).inc()

@@ -370,7 +370,6 @@ def is_stranded(pod: Pod) -> bool:
 
 
 def is_fargate(node: Node) -> bool:
-    """Return whether Fargate made the node, for a single pod."""
     return FARGATE in node.labels.items()
 
 

@@ -98,7 +98,6 @@ def service(name: str, *, namespace: str) -> Raw:
 
 
 def budget(name: str, *, namespace: str, unavailable: int = 1) -> Raw:
-    """Return the PodDisruptionBudget of a Deployment."""
     return {
         "apiVersion": "policy/v1",
         "kind": "PodDisruptionBudget",

@@ -522,10 +522,8 @@ class InProcessSlacks:
         )
 
     def newest(self) -> Any:  # noqa: ANN401  # the poller's result type
-        """Compute the slack values synchronously and return them."""
         self._poller.fold()
         return self._poller.newest()
 
     def failures(self) -> Mapping[str, str]:
-        """Return the current error messages."""
         return self._poller.failures()

@@ -222,7 +222,6 @@ class SimulatedDescheduler:
             self._turns.start("plans", self._make_plans)
 
     def on_cycle(self, listener: Callable[[CycleResult], None]) -> None:
-        """Call `listener` with the result of every cycle from now on."""
         self._parts.runner.listeners.append(listener)
 
     def close(self) -> None:

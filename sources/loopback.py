@@ -13,7 +13,6 @@ _HOST: Final = re.compile(r"(localhost|127\.0\.0\.1|\[::1\])(:\d+)?", re.IGNOREC
 
 
 def is_loopback_host(host: str) -> bool:
-    """Return whether a host name or address is this machine's loopback."""
     try:
         return ip_address(host).is_loopback
     except ValueError:

@@ -53,7 +53,6 @@ class SystemClock:
     """The machine's own clocks."""
 
     def now(self) -> float:
-        """Return the machine's time in Unix seconds."""
         return time.time()
 
     def monotonic(self) -> float:
@@ -123,7 +122,6 @@ class Health:
             return {name: history.total for name, history in self._crashes.items()}
 
     def tasks(self) -> Mapping[str, TaskHealth]:
-        """Return the current health of each task, by name."""
         with self._lock:
             tasks = dict(self._tasks)
         # A task that keeps failing runs between its crashes, but must not look healthy then.

@@ -28,7 +28,6 @@ def as_utf8(content: bytes) -> bytes:
 
 
 def describe_bad_byte(error: UnicodeDecodeError) -> str:
-    """Say which byte is not text, and in which encoding."""
     return f"byte {error.object[error.start]:#04x} at offset {error.start} is not {error.encoding.upper()}"
 
 

@@ -39,7 +39,6 @@ class IdleCloser:
         self._next = asyncio.get_running_loop().call_later(_SWEEP_EVERY, self._sweep, server)
 
     def stop(self) -> None:
-        """Sweep no more."""
         if self._next is not None:
             self._next.cancel()
 

@@ -78,7 +78,6 @@ class SecretPath:
 
 
 def new_path(route: Route) -> str:
-    """Return a path that nobody can guess."""
     return f"{route.path}/{secrets.token_hex(16)}"
 
 

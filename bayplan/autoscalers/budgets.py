@@ -25,7 +25,6 @@ class Blocked:
 
     @property
     def always(self) -> bool:
-        """Whether nothing is ever allowed."""
         return self.share == 1
 
 

@@ -261,7 +261,6 @@ class LiveInputs(LiveSources):
         return replace(context, surge_obstacle=lambda _: found)
 
     def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
-        """Predict what a drain does to these pods."""
         previewer = LiveDrainPreviewer(
             api=self._api, pool=self._pool, objects=self._objects, namespace=self.namespace, missing=self.missing
         )

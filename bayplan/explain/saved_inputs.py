@@ -158,7 +158,6 @@ class SavedInputs:
         return self.snapshot.use.get(resource, {})
 
     def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
-        """Predict what a drain does to these pods."""
         occupancy = None if NODES in self.missing or self.snapshot.partial else case.context.new_occupancy()
         if occupancy is None:
             self.missing[ROOM] = "not checked, because the files lack nodes or pods"

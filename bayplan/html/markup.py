@@ -8,7 +8,6 @@ from policies.values.formatting import printable
 
 
 def text(words: str) -> str:
-    """Escape words for an element or an attribute."""
     return escape(printable(words))
 
 

@@ -56,7 +56,6 @@ class Fault:
         return f"kubectl -n {self.pod.namespace} delete pod {self.pod.name}"
 
     def as_json(self) -> dict[str, Any]:
-        """Return the fault as `bayplan status` prints it."""
         return {
             "service": self.pod.service,
             "pod": self.pod.name,

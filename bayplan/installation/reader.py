@@ -287,7 +287,6 @@ class InstallationReader:
 
     @property
     def last_run(self) -> Raw:
-        """The descheduler's last run. It is empty if none was reported."""
         return self.report_status.get("lastRun") or {}
 
     def mounted(self, container: InstalledContainer, path: str) -> MountedFile | None:

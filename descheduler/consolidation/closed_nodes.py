@@ -133,7 +133,6 @@ class ClosedNodeController:
         return {node.name for node in nodes} - self._given_up.keys()
 
     def heard(self, change: ObjectChange) -> None:
-        """Handle a watch event."""
         before = change.before
         after = change.after
         if change.kind == NODES and after is None:

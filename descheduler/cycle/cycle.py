@@ -339,7 +339,6 @@ class Cycle:
     # ------------------------------------------------------------------ report
 
     def _conclude(self, run: _Run) -> CycleResult:
-        """Put the result together, and report it."""
         state = run.state
         ended_surges = self.moves.take_ended()
         outcomes = run.choice.outcomes

@@ -106,13 +106,11 @@ class DrainController:
             stop.wait(_LOOK_EVERY)
 
     def run(self, stop: threading.Event) -> None:
-        """Advance the holds until `stop` is set."""
         while not stop.is_set():
             self._nudged.wait(_LOOK_EVERY)
             self.look()
 
     def heard(self, change: ObjectChange) -> None:
-        """Take a change of the cluster's watch."""
         if self._index is not None:
             self._index.heard(change)
 

@@ -212,7 +212,6 @@ class WatchingClusterReader(WatchedClusters):
         return listing.list_cluster(self.api, server_time=self.watch.server_time)
 
     def now(self) -> float:
-        """Return the API server's time."""
         return self.watch.server_time.now()
 
 
@@ -344,7 +343,6 @@ class ScalableOwnersReader:
         return self._current(self._enrolled(self.reader.consistent()), ())
 
     def now(self) -> float:
-        """Return the API server's time."""
         return self.reader.now()
 
     def _current(self, cluster: Cluster, owners: tuple[WorkloadRef, ...]) -> Cluster:

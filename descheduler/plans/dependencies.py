@@ -113,9 +113,7 @@ class ClusterReader(ClusterSource, Protocol):
         """
         ...
 
-    def heard(self, change: ObjectChange) -> None:
-        """Handle a watch event."""
-        ...
+    def heard(self, change: ObjectChange) -> None: ...
 
     def consistent(self) -> Cluster:
         """Return the whole current cluster, at resource versions that include every earlier write."""

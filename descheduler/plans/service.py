@@ -358,7 +358,6 @@ class PlanService:
         self.planner.deps.record_store.see_settled(self.planner.settle, stop=self._setting.stop)
 
     def details(self) -> dict[str, Any]:
-        """Return the planning status for `/readyz`."""
         plan = self.planner.memory.current
         held = self.slot.held
         return {

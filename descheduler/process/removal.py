@@ -78,7 +78,6 @@ class RemovalWatcher:
         self._looks_at = 0.0
 
     def heard(self, change: ObjectChange) -> None:
-        """Take a change of the cluster's watch."""
         if change.kind == PODS:
             pod = change.after
             if pod and pod.detached and pod.detached.namespace == self._setting.namespace and not pod.terminating:

@@ -136,7 +136,6 @@ class CycleResult:
     interval: float | None = None  # seconds between cycles; a single run does not know them
 
     def verdicts(self) -> Iterator[tuple[EvictionRecord, Benefit]]:
-        """Yield the moves that got their final verdict in this cycle."""
         return ((record, seen.benefit) for record, seen in self.judged if seen.benefit and seen.benefit.final)
 
     def overload_removed(self) -> Iterator[tuple[str, str, float]]:
@@ -147,7 +146,6 @@ class CycleResult:
                 yield record.rule, resource, total - known.get(resource, 0.0)
 
     def refusals(self) -> Counter[str]:
-        """Count the refusals by safety check."""
         return Counter(decision.check for decision in self.decisions if decision.kind is DecisionKind.REFUSED)
 
     def counted(self, *kinds: DecisionKind) -> int:
@@ -156,7 +154,6 @@ class CycleResult:
 
     @property
     def candidates(self) -> int:
-        """The number of candidates that were checked."""
         return sum(decision.pod is not None for decision in self.decisions)
 
     @property

@@ -167,5 +167,4 @@ class MutedEventWriter(EventWriter):
     """Writes no events, for a run that must leave no trace in the cluster."""
 
     def tell(self, notices: Iterable[Notice]) -> int:  # noqa: ARG002  # the signature of its base
-        """Discard the notices instead of writing them as events."""
         return 0

@@ -188,7 +188,6 @@ class Metrics:
             self.closed.labels(state).set(count)
 
     def show_services(self, known: Tolerances, *, now: float) -> None:
-        """Set the gauges of services and suspect nodes."""
         states = [*map(state_of, known.services.values())]
         for state in ServiceState:
             self.services.labels(state).set(states.count(state))

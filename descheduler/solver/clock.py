@@ -25,7 +25,6 @@ class SolveClock:
         self._enough = math.inf
 
     def wall(self) -> float:
-        """Return the wall-clock seconds since the start."""
         return time.monotonic() - self._started
 
     def used(self) -> float:
@@ -48,7 +47,6 @@ class SolveClock:
             self._enough = 2 * self.used() + max(_MIN_PATIENCE_SECONDS, moves * _PATIENCE_PER_MOVE * self.limit)
 
     def over(self) -> bool:
-        """Whether the time is up or the solve was cancelled."""
         return self.left() <= 0.0
 
     def allows_model(self) -> bool:

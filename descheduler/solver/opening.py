@@ -139,7 +139,6 @@ class GuardedSolver:
         return _recomputed(problem, options, replace(solution, timings=timings))
 
     def close(self) -> None:
-        """Close the wrapped solver, if it can be closed."""
         close = getattr(self.unchecked, "close", None)
         if close is not None:
             close()
@@ -240,7 +239,6 @@ def open_solver(plan: Plan, *, resident: bool, folder: Path | None = None) -> Gu
 
 
 def options_of(plan: Plan, *, seed: int = 1, workers: int = 2, deterministic: float | None = None) -> Options:
-    """Return the solver options that the policy sets."""
     return Options(
         time_limit=plan.time_limit,
         order=plan.order,

@@ -233,7 +233,6 @@ def packed_reply(names: IndexedNames, scores: Scores) -> bytes:
 
 
 def score_line(name: str, score: int) -> str:
-    """Write one entry of a HostPriorityList."""
     return orjson.dumps({"Host": name, "Score": score}).decode()
 
 
@@ -243,7 +242,6 @@ def lines_reply(lines: Iterable[str]) -> bytes:
 
 
 def error_reply(cause: str) -> bytes:
-    """Write the reply for an unknown path."""
     return orjson.dumps({"Error": cause})
 
 

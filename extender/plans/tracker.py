@@ -200,7 +200,6 @@ class PlanTracker:
             self._claiming.put(pod.uid, plan_view.claim(kept, now=now))
 
     def figures(self) -> ActivePlanStats:
-        """Return the counts exported as metrics."""
         with self._lock:
             promised = {} if self._force is None else self._force.promised
             return ActivePlanStats(

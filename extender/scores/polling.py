@@ -58,9 +58,7 @@ class Slacks(Protocol):
         """Return the most recent slack values without waiting for a query."""
         ...
 
-    def failures(self) -> Mapping[str, str]:
-        """Return error messages by query."""
-        ...
+    def failures(self) -> Mapping[str, str]: ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -75,7 +73,6 @@ class Sources:
     close: Callable[[], None] = lambda: None
 
     def troubles(self) -> dict[str, str]:
-        """Return the errors of the slack queries."""
         return {} if self.slacks is None else dict(self.slacks.failures())
 
 
@@ -107,7 +104,6 @@ class Poller:
         self._soonest = -math.inf
 
     def run(self, stop: threading.Event) -> None:
-        """Poll on schedule until `stop` is set."""
         while not stop.is_set():
             self.step()
             if self._standby.outdated:
@@ -116,7 +112,6 @@ class Poller:
                 stop.wait(self.pause())
 
     def step(self) -> None:
-        """Poll if a poll is due."""
         self._bring_forward()
         due = self._due
         if self._standby.rests():
@@ -170,7 +165,6 @@ class SignalExpirer:
         self._clock = clock
 
     def run(self, stop: threading.Event) -> None:
-        """Expire samples until `stop` is set."""
         while not stop.wait(self.pause()):
             self.step()
 

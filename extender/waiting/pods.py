@@ -69,7 +69,6 @@ class WaitingPods:
                 self._pods[uid] = replace(known, asleep=False)
 
     def forget(self, uid: str) -> None:
-        """Drop a pod that is bound or gone."""
         if uid in self._pods:
             with self._lock:
                 self._pods.pop(uid, None)

@@ -28,7 +28,6 @@ _MUCH_PRESSURE: Final = 0.5
 
 
 def weight_of(pod: Pod) -> float:
-    """Return the cores by which the kernel weighs a pod."""
     return max(pod.requests[CPU] / 1000, _LOWEST_WEIGHT)
 
 
@@ -46,7 +45,6 @@ class PodCpu(NamedTuple):
 
     @property
     def weight(self) -> float:
-        """The cores by which the kernel weighs the pod."""
         return weight_of(self.pod)
 
 

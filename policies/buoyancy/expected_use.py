@@ -109,7 +109,6 @@ class ExpectedUse:
         return amount(pod.requests, resource) * self.ratios.get((workload, resource), 1.0)
 
     def has_history(self, workload: str, resource: str) -> bool:
-        """Return whether anything is known about a workload's past use of a resource."""
         table = self.replicas.get(resource, _NO_HISTORY)
         return not math.isnan(table.present.item(table.row.get(workload, -1)))
 

@@ -142,7 +142,6 @@ class Saturation:
 
     @property
     def now(self) -> float:
-        """Return the newest evaluation time."""
         return float(self.times[-1])
 
     @property

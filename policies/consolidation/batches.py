@@ -53,7 +53,6 @@ def outstanding(moves: Sequence[Move], context: EvictionContext) -> tuple[Move, 
 
 
 def own_moves(moves: Sequence[Move]) -> list[Move]:
-    """Return the moves that Bayplan makes itself."""
     return [move for move in moves if not move.by_drain]
 
 

@@ -28,7 +28,6 @@ def why_runs_control_plane(node: Node, context: EvictionContext) -> Stay | None:
 
 
 def why_never_emptied(node: Node, policy: Policy) -> Stay | None:
-    """Return why a node stays whichever pods run on it, or None."""
     if is_control_plane(node):
         return Stay(reason=StayReason.CONTROL_PLANE, message="it belongs to the control plane")
     if not policy.plan.consolidation.node_selector.compiled().matches(node.labels):

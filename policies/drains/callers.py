@@ -29,7 +29,6 @@ _AUTOSCALERS: Final = ("*karpenter*", "*autoscaler*")
 
 
 def is_listed(caller: str, patterns: Iterable[str]) -> bool:
-    """Return whether a user name matches one of the patterns."""
     return any(fnmatchcase(caller, pattern) for pattern in patterns)
 
 

@@ -44,12 +44,10 @@ def find_drain_halt(policy: Policy, controls: Controls, namespace: str | None = 
 
 
 def is_observed(policy: Policy, namespace: str) -> bool:
-    """Return whether a namespace's holds are mere records."""
     return not policy.holds_drains_in(namespace)
 
 
 def why_observed(namespace: str) -> str:
-    """Say why a namespace's holds are only observed."""
     return f"{namespace} is in neither enforce nor drains.enforce"
 
 

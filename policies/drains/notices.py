@@ -55,7 +55,6 @@ def is_draining(node: Node) -> bool:
 
 
 def find_autoscaler(node: Node) -> Drainer | None:
-    """Return the autoscaler that is removing a node, if any."""
     taints = {taint.key for taint in node.taints}
     if _AUTOSCALER_TAINT in taints:
         return Drainer.CLUSTER_AUTOSCALER

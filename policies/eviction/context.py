@@ -39,7 +39,6 @@ class VictimIndex:
 
     @cached_property
     def uids(self) -> frozenset[str]:
-        """The UIDs of the victims' pods."""
         return frozenset(victim.candidate.pod.uid for victim in self.victims)
 
     def of_workload(self, ref: WorkloadRef | None) -> list[Victim]:
@@ -193,7 +192,6 @@ class EvictionContext:
         return replace(self, victims=(*self.victims, victim))
 
     def with_load(self, load: KnownLoad) -> EvictionContext:
-        """Return the context under newer measurements."""
         return replace(self, **_fields_of(load))
 
     def with_recent_cpu(self, recent_cpu: Mapping[str, RecentCpu]) -> EvictionContext:
@@ -213,7 +211,6 @@ class EvictionContext:
         return self.view.memo((Replacements, id(scheduler)), lambda: Replacements(self.cluster, scheduler))
 
     def ref(self, candidate: Candidate) -> WorkloadRef | None:
-        """Return a reference to the candidate's workload, or None for a bare pod or an unknown workload."""
         return candidate.workload or self.cluster.workload_of.get(candidate.pod.uid)
 
     def urgency(self, candidate: Candidate) -> Urgency:
@@ -230,7 +227,6 @@ class EvictionContext:
         return self.policy.steering.reserve_destination and self.is_steered(pod)
 
     def workload(self, candidate: Candidate) -> Workload | None:
-        """Return the candidate's workload, or None if it is not in the snapshot."""
         ref = self.ref(candidate)
         return None if ref is None else self.cluster.workloads.get(ref)
 

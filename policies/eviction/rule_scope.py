@@ -22,7 +22,6 @@ class CompiledRuleScope:
 
     @staticmethod
     def of(scope: RuleScope, view: ClusterIndex) -> CompiledRuleScope:
-        """Compile a scope once per snapshot."""
 
         def build() -> CompiledRuleScope:
             # With `view` itself, the two would refer to each other, and keep the snapshot until a garbage collection.

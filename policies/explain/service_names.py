@@ -12,7 +12,6 @@ _NAMES: Final = re.compile(r"[-\w]+/[-\w]+(?:\.[-\w]+)*")
 
 
 def objective_rules(policy: Policy) -> set[str]:
-    """Return the names of the rules that move pods for objectives."""
     return {SOFT_SLO, *(name for name, rule in policy.rules.items() if isinstance(rule, ObjectivesRule))}
 
 

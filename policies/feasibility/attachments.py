@@ -76,7 +76,6 @@ def _as_attachment(attachment: VolumeAttachment, cluster: Cluster) -> Attachment
 
 
 def why_attach_limits_unknown(cluster: Cluster) -> str | None:
-    """Return why attach limits are unknown, or None if they are known."""
     for kind in (CSI_NODES, CSI_DRIVERS, VOLUME_ATTACHMENTS):
         if kind in cluster.unreadable:
             return f"{kind} could not be read, so attach limits are unknown: {cluster.unreadable[kind]}"

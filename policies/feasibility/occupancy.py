@@ -423,7 +423,6 @@ class Occupancy:
 
     @property
     def is_untouched(self) -> bool:
-        """Whether no pod is planned or leaving."""
         return not (self._planned or self._leaving)
 
     @cached_property

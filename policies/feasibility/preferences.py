@@ -31,7 +31,6 @@ type PodFilter = Callable[[Pod], bool]
 
 
 def preferences_of(pod: Pod) -> Preferences:
-    """Return a pod's soft constraints, which may be empty."""
     return pod.constraints.preferences or NO_PREFERENCES
 
 
@@ -154,7 +153,6 @@ def even_share(pod: Pod, replicas: int, occupancy: Occupancy) -> int:
 
 
 def pods_by_controller(occupancy: Occupancy) -> Mapping[object, Sequence[Pod]]:
-    """Return the snapshot's bound pods, grouped by their controller."""
 
     def group() -> dict[object, list[Pod]]:
         groups: dict[object, list[Pod]] = {}

@@ -120,7 +120,6 @@ class Histogram(Section):
 
     @property
     def family(self) -> str:
-        """The name without `_bucket`."""
         return self.metric.removesuffix("_bucket")
 
     @property

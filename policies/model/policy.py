@@ -190,7 +190,6 @@ class Policy(Section):
 
     @property
     def has_one_line_objectives(self) -> bool:
-        """Whether any workload can have an objective in one line."""
         return self.objectives.enabled
 
     @property

@@ -92,7 +92,6 @@ def longest_range(query: str, *, rate_window: float) -> float:
 
 
 def placeholders_in(query: str) -> Iterator[str]:
-    """Yield the names of the placeholders of a query, known or not."""
     return (found["name"] for found in _PLACEHOLDER_TOKENS.finditer(query) if found["name"])
 
 

@@ -123,6 +123,5 @@ class SchedulerProfile(Section):
 
     @property
     def node_terms(self) -> tuple[NodeSelectorTerm, ...] | None:
-        """The terms of the added affinity; None if there is none."""
         required = self.added_affinity.required_during_scheduling_ignored_during_execution
         return tuple(term.compiled() for term in required.node_selector_terms) or None

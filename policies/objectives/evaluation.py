@@ -52,7 +52,6 @@ class LiveBoundPods:
 
     @staticmethod
     def of(cluster: Cluster) -> LiveBoundPods:
-        """Index the bound pods of a cluster that have not ended."""
         by_name: dict[str, Pod] = {}
         for named in summarise(cluster.pods, bound_node, _by_name).values():
             by_name |= named

@@ -52,7 +52,6 @@ class NodeColumns:
 
     @property
     def is_full(self) -> bool:
-        """Whether no row is left for another node."""
         return len(self.row) + 1 == len(self.nodes)
 
     def _row_for(self, name: str) -> int:

@@ -50,7 +50,6 @@ class PlacementClaim:
 
     @property
     def requests(self) -> Resources:
-        """The resources that the claim takes on each of its nodes."""
         return self.pod.requests
 
     def awaits(self, pod: Pod) -> bool:

@@ -44,7 +44,6 @@ def queue_order(pod: Pod) -> tuple[int, float, str]:
 
 
 def are_alike(one: Pod, other: Pod) -> bool:
-    """Return whether either pod fills the other's place."""
     return one is other or (one.owner is not None and (one.owner, one.requests) == (other.owner, other.requests))
 
 

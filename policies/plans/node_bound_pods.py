@@ -57,7 +57,6 @@ def room_at_kubelet(node: Node, pods: Iterable[Pod]) -> Resources:
 
 
 def describe_growth(growth: Resources) -> str:
-    """Return the amounts that a resize adds, for a message."""
     return " and ".join(f"{name} {format_quantity(name, amount)}" for name, amount in sorted(growth.amounts.items()))
 
 

@@ -313,7 +313,6 @@ class NodeReservations:
 
 
 def scale_requests(requests: Resources, count: int) -> Resources:
-    """Return the total requests of `count` identical pods."""
     return Resources({name: amount * count for name, amount in requests.amounts.items()})
 
 

@@ -136,7 +136,6 @@ class Rule:
                 yield replace(proposal, rule=self.name, candidates=candidates)
 
     def mark(self, candidate: Candidate) -> Candidate:
-        """Return a candidate with the rule's name, action and gain."""
         return replace(
             candidate,
             rule=self.name,

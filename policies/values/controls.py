@@ -24,7 +24,6 @@ class Pause:
 
     @property
     def checksum(self) -> str:
-        """A short value that tells this pause from an earlier one."""
         return f"{zlib.crc32(ascii((self.by, int(self.at or 0), self.reason)).encode()):08x}"
 
 

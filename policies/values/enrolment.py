@@ -37,5 +37,4 @@ class Enrolment:
         return self.enabled and not self.stopped
 
     def covers(self, namespace: str) -> bool:
-        """Return whether `include` and `exclude` allow a namespace to be enrolled."""
         return namespace not in self.exclude and (not self.include or namespace in self.include)

@@ -486,7 +486,6 @@ class EvictionRecord(_Facts):
 
     @property
     def surging(self) -> bool:
-        """Whether the record is for a surge that has not ended yet."""
         return self.surge is not None and self.state is RecordState.INTENT and self.surge.phase not in FINAL_PHASES
 
     @property
@@ -496,7 +495,6 @@ class EvictionRecord(_Facts):
 
     @property
     def happened(self) -> bool:
-        """Whether the pod was, or may have been, evicted."""
         return self.state not in _WITHOUT_EVICTION
 
     @property

@@ -197,7 +197,6 @@ def _regroup[Value](
 
 
 def set_or_remove[Value](objects: dict[str, Value], name: str, value: Value | None) -> None:
-    """Store a value under a name, or remove the name if the value is None."""
     if value is None:
         objects.pop(name, None)
     else:

@@ -28,7 +28,6 @@ _CORES_PER_ACCELERATOR: Final = 50
 
 @lru_cache(maxsize=1024)
 def is_accelerator(resource: str) -> bool:
-    """Return whether a resource is a GPU or the like, or a part of one."""
     return is_extended(resource) and not resource.startswith(COUNTED) and _ACCELERATOR.search(resource) is not None
 
 

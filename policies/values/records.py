@@ -34,7 +34,6 @@ def _any_record(_record: EvictionRecord) -> bool:
 
 
 def is_surging(record: EvictionRecord) -> bool:
-    """Return whether a record is for a surge that has not ended yet."""
     return record.surging
 
 
@@ -131,7 +130,6 @@ class Records(tuple[EvictionRecord, ...]):  # noqa: SLOT001  # a tuple cannot ha
 
 
 def as_records(records: Iterable[EvictionRecord]) -> Records:
-    """Return the records as `Records`, which they may already be."""
     return records if isinstance(records, Records) else Records(records)
 
 

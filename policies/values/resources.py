@@ -128,12 +128,10 @@ def is_extended(name: str) -> bool:
 
 @lru_cache(maxsize=4096)
 def devices_in(resources: Resources) -> Resources:
-    """Return the amounts that stand for DRA devices."""
     return Resources({name: amount for name, amount in resources.amounts.items() if name.startswith(COUNTED)})
 
 
 def has_devices(resources: Resources) -> bool:
-    """Return whether DRA devices have been counted into these amounts."""
     return bool(devices_in(resources).amounts)
 
 
@@ -145,7 +143,6 @@ def as_declared(requests: Resources) -> Resources:
 
 
 def total(parts: Iterable[Resources]) -> Resources:
-    """Return the sum of several amounts."""
     amounts: dict[str, int] = {}
     for part in parts:
         for name, amount in part.amounts.items():
@@ -245,7 +242,6 @@ class LabelSelector:
     requirements: tuple[Requirement, ...] = ()
 
     def matches(self, labels: Mapping[str, str]) -> bool:
-        """Return whether labels meet every requirement."""
         return all(requirement.matches(labels) for requirement in self.requirements)
 
     def needed(self) -> tuple[Label, ...]:

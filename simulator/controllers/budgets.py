@@ -93,7 +93,6 @@ class _BudgetIndex:
             self._put_budget(pdb)
 
     def update(self, change: StoreChange) -> None:
-        """Take a write into account."""
         if change.kind is PODS:
             if change.before is not None:
                 self._count_pod(change.before, -1)

@@ -10,7 +10,6 @@ from simulator.kube.objects import Raw
 
 
 def size_of(workload: Raw) -> int:
-    """Return the desired replicas of a Deployment or ReplicaSet."""
     return int(workload["spec"].get("replicas", 1))
 
 

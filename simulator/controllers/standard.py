@@ -152,7 +152,6 @@ def _waits_for_start(pod: Raw) -> bool:
 
 
 def standard_controllers(*, kubelets: Kubelets | None = None) -> tuple[SimulatedController, ...]:
-    """Return the workload, PDB and quota controllers and the kubelets."""
     workloads: tuple[SimulatedController, ...] = (
         Deployments(),
         ReplicaSets(),

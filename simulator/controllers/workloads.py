@@ -22,7 +22,6 @@ IMAGE: Final = f"{_REPOSITORY}:1.0.0"
 
 
 def owned(store: Store, kind: ServedKind, owner: Raw) -> list[Raw]:
-    """Return the objects of `kind` whose controller is `owner`."""
     return store.owned(kind, owner["metadata"]["uid"])
 
 
@@ -49,7 +48,6 @@ def object_to_reconcile(store: Store, kind: ServedKind, change: StoreChange, *, 
 
 
 def reference_to(owner: Raw) -> Raw:
-    """Return an owner reference that marks an object as the controller."""
     head = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "controller": True}
     return head | {name: owner["metadata"][name] for name in ("name", "uid")}
 

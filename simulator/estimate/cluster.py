@@ -75,13 +75,11 @@ class ModelCluster:
         self.node_load[: self.now] = self.load  # where the pods were earlier is not known
 
     def run(self) -> None:
-        """Play all remaining slots."""
         for self.now in range(self.now, len(self.demand)):  # noqa: B020  # the attribute is the clock
             self.begin_slot()
             self._measure()
 
     def begin_slot(self) -> None:
-        """Let the strategy act."""
         self.strategy.act(self)
 
     def pods_on(self, node: int) -> Indices:

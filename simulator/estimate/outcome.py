@@ -36,7 +36,6 @@ def estimate(history: ClusterHistory, strategy: Strategy) -> Estimate:
 
 
 def estimate_of(cluster: ModelCluster) -> Estimate:
-    """Return the result of a cluster's finished run."""
     demand = cluster.node_demand[cluster.history.start :]
     cores = demand @ cluster.cores
     total = max(float(cores.sum()), TOLERANCE)

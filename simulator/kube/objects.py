@@ -40,7 +40,6 @@ def _formatted(seconds: int) -> str:
 
 
 def seconds(text: str) -> float:
-    """Parse an API timestamp into Unix seconds."""
     return datetime.fromisoformat(text).timestamp()
 
 
@@ -257,7 +256,6 @@ def kind_named(plural: str) -> ServedKind:
 
 
 def kind_of(raw: dict[str, object]) -> ServedKind:
-    """Return the kind that an object names in `apiVersion` and `kind`."""
     named = (str(raw.get("apiVersion")), str(raw.get("kind")))
     if named not in _BY_NAME:
         raise ValueError(f"unknown kind {named[1]!r} in apiVersion {named[0]!r}; add it to simulator/kube/objects.py")

@@ -191,7 +191,6 @@ class ApiServer:
     # ------------------------------------------------------------------ the clock of the server
 
     def now(self) -> float:
-        """Return Unix seconds by the server's own clock."""
         return self.clock.now() + self.skew
 
     def monotonic(self) -> float:
@@ -209,13 +208,11 @@ class ApiServer:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Handle a request as the user `test`."""
         return self.connect("test").request(
             method, path, query=query, body=body, content_type=content_type, timeout=timeout
         )
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
-        """Open a watch as the user `test`."""
         return self.connect("test").stream(path, query=query, timeout=timeout)
 
     def connect(self, user: str, rights: Authorizer | None = None) -> Connection:
@@ -279,7 +276,6 @@ class ApiServer:
     # ------------------------------------------------------------------ controllers
 
     def join(self, controller: SimulatedController) -> None:
-        """Register a controller for all future changes."""
         self._controllers = (*self._controllers, controller)
 
     def leave(self, controller: SimulatedController) -> None:

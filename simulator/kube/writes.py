@@ -241,7 +241,6 @@ class Writer:
                 )
 
     def bind(self, key: Key, node: str) -> Raw:
-        """Bind a pod to a node, like the binding subresource."""
         pod = self.require(PODS, key)
         if pod["spec"].get("nodeName"):
             raise conflict(

@@ -74,7 +74,6 @@ class ReplayTrial:
         self._install()
 
     def steps(self) -> Iterator[Sequence[str]]:
-        """Replay the recording, one sample step at a time."""
         recording = self._recording
         first = int(np.searchsorted(recording.times, recording.start))
         self.cluster.clock.advance(_AFTER_SAMPLE)

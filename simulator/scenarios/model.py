@@ -283,7 +283,6 @@ class ScenarioSpec(Section):
 
     @property
     def uses_memory(self) -> bool:
-        """Whether any pod has a working set."""
         leaks = any(event.surge and whole(event.surge.leak) for event in self.events)
         return leaks or any(whole(usage.memory) for usage in self._usages())
 

@@ -124,7 +124,6 @@ class SchedulerOccupancy(Occupancy):
             self.forget_volumes()
 
     def forget_volumes(self) -> None:
-        """Invalidate the cached volume usage."""
         self.view = ClusterIndex(self.cluster, ())
         self.__dict__.pop("attached", None)
 
@@ -172,7 +171,6 @@ class SchedulerOccupancy(Occupancy):
     # ------------------------------------------------------------------ queries for scores
 
     def room(self, resource: str) -> Amounts:
-        """Return each node's allocatable amount of a resource."""
         if resource not in self._room:
             self._room[resource] = np.array([node.allocatable[resource] for node in self.rows.nodes], np.int64)
         return self._room[resource]
@@ -247,7 +245,6 @@ class Cache:
 
     @property
     def standing(self) -> SchedulerOccupancy:
-        """Return the up-to-date occupancy of the nodes."""
         if self._renewed:
             self._standing.renew()
             self._renewed = False
@@ -256,7 +253,6 @@ class Cache:
     # ------------------------------------------------------------------ pods on nodes
 
     def bind(self, info: PodInfo) -> None:
-        """Add or update a bound pod."""
         self.unbind(info.uid)
         self.bound[info.uid] = info
         self._pods[info.uid] = info.pod

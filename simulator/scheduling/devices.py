@@ -67,7 +67,6 @@ class DeviceAllocator:
         writer.patch(PODS, (pod.namespace, pod.name), patch, subresource="status")
 
     def release(self, pod: Raw, writer: Writer) -> None:
-        """Delete the claims of a pod that has ended."""
         if not self._objects[_CLAIMS.plural]:
             return
         for raw in writer.store.owned(_CLAIMS, pod["metadata"]["uid"]):

@@ -53,7 +53,6 @@ class WsgiExtender:
     down: bool = False
 
     def filter(self, body: bytes) -> bytes:
-        """Answer ExtenderArgs with an ExtenderFilterResult."""
         return self._post("filter", body)
 
     def prioritize(self, body: bytes) -> bytes:

@@ -85,7 +85,6 @@ class PreemptionPdb:
 
 
 def read_budget(raw: Raw) -> PreemptionPdb:
-    """Decode a PodDisruptionBudget."""
     status = raw.get("status") or {}
     return PreemptionPdb(
         namespace=raw["metadata"]["namespace"],

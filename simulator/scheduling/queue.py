@@ -240,7 +240,6 @@ class Queue:
         self._activate(waiting)
 
     def remove(self, uid: str) -> None:
-        """Remove a pod that was deleted or bound."""
         waiting = self._all.pop(uid, None)
         if waiting is not None:
             self._leave(waiting)

@@ -94,7 +94,6 @@ class GroundTruth:
 
     @property
     def fullest(self) -> str:
-        """Return the node with the highest CPU demand."""
         return max(self.demand, key=lambda node: self.demand[node])
 
     @property

@@ -78,7 +78,6 @@ class ScenarioRun:
 
     @property
     def last(self) -> GroundTruth:
-        """Return the latest state of the cluster."""
         return self.frames[-1].moment
 
     def tell(self) -> Iterator[ScenarioFrame]:
@@ -130,7 +129,6 @@ class ScenarioRun:
             yield 'the Deployment frontend has the annotation {}: "{}"'.format(*scenario.ANNOTATION)
 
     def close(self) -> None:
-        """Shut down the simulated cluster."""
         self.cluster.close()
 
     def _pods(self) -> tuple[RunningPod, ...]:

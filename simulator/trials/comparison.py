@@ -113,7 +113,6 @@ def _why_no_plan(outcome: TrialOutcome, policy: Policy) -> str:
 
 
 def wait_text(wait: PodWait | None) -> str:
-    """Describe a pod's wait for a node in one sentence."""
     if wait is None:
         return "was scheduled at once, or did not exist in this run"
     end = "still pending" if wait.pending else f"bound to {wait.node}" if wait.node else "deleted"

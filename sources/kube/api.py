@@ -290,7 +290,6 @@ class TimedApi:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Send one request, as described in `KubeApi.request`."""
         sent = self._clock.monotonic()
         answer = self._api.request(method, path, query=query, body=body, content_type=content_type, timeout=timeout)
         if answer.date is not None:

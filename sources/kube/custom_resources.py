@@ -134,7 +134,6 @@ def encode_record_status(record: EvictionRecord) -> dict[str, Any]:
 
 
 def encode_benefit(benefit: Benefit) -> dict[str, Any]:
-    """Encode an EvictionRecord's `status.benefit`."""
     return {
         "verdict": benefit.verdict.value,
         "removed": finite(benefit.removed),

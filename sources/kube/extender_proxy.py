@@ -55,7 +55,6 @@ class AdminPage:
         return self.body.decode(errors="replace")
 
     def json(self) -> dict[str, Any]:
-        """Return the body's JSON object, or {} if it is not one."""
         return json_object(self.body)
 
 

@@ -96,7 +96,6 @@ class ReplicaLease:
         self.give_up()
 
     def step(self) -> None:
-        """Renew the Lease if that is due."""
         if self._due():
             self._try_to_renew()
 

@@ -84,7 +84,6 @@ class Reflector[T]:
         self._listed_as = kind
 
     def values(self) -> dict[str, T]:
-        """Return all cached objects by key."""
         with self._lock:
             return dict(self._values)
 

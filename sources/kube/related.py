@@ -49,7 +49,6 @@ class RelatedObjects:
         self._unreadable: dict[str, str] = {}
 
     def cluster(self) -> Cluster:
-        """Return the objects read so far as a `Cluster`."""
         return assemble_cluster(self._stores, now=self._clock.now(), unreadable=self._unreadable, skipped=self._skipped)
 
     def read(self, queries: Iterable[ObjectQuery]) -> None:

@@ -16,12 +16,10 @@ _DELETES_WITHIN: Final = 5.0  # seconds; arbitrary: a ReplicaSet usually reacts 
 
 
 def encode_rollback(rollback: Rollback | None) -> dict[str, Any] | None:
-    """Return the field `rollback` of a record or a hold."""
     return None if rollback is None else {"replicaSet": rollback.replica_set, "until": rollback.until}
 
 
 def decode_rollback(raw: Mapping[str, Any] | None) -> Rollback | None:
-    """Decode the field `rollback` of a record or a hold."""
     return Rollback(replica_set=raw.get("replicaSet") or "", until=float(raw.get("until") or 0)) if raw else None
 
 

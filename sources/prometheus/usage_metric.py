@@ -17,7 +17,6 @@ class UsageCollector(Collector):
         self._name = f"bayplan_{service}_prometheus_usage"
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the totals of this process and its workers."""
         family = CounterMetricFamily(
             self._name,
             "Load on Prometheus: queries sent, series returned, samples read, and queries whose samples are uncounted.",

@@ -103,7 +103,6 @@ class CombinedReader:
         return self._load.pods(resource, at)
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
-        """Return pods' past usage of one resource."""
         return self._load.traces(resource, at, span=span)
 
     def clusters(self, resources: Iterable[str], at: float) -> str | None:
@@ -118,7 +117,6 @@ class CombinedReader:
         return self._load.use_history(resource, at)
 
     def failures(self) -> dict[str, str]:
-        """Return the errors of both sources."""
         return {**self._load.failures(), **self._objectives.failures()}
 
     def close(self) -> None:

@@ -115,7 +115,6 @@ def age_name(name: str, queries: Mapping[str, str]) -> str | None:
 
 
 def is_age(name: str) -> bool:
-    """Return whether the named query measures sample ages."""
     return name.rpartition(".")[2] in _AGES
 
 
@@ -276,9 +275,7 @@ class QueryRunner(Protocol):
         """Run each query (name to PromQL) and return all answers by name."""
         ...
 
-    def close(self) -> None:
-        """Stop accepting queries."""
-        ...
+    def close(self) -> None: ...
 
 
 class ThreadedQueryRunner:

@@ -24,9 +24,7 @@ class SignalStore(Protocol):
 class StoringReader(Protocol):
     """A reader that can go on where an earlier process ended."""
 
-    def keep_in(self, store: SignalStore) -> None:
-        """Use a store from the first read on."""
-        ...
+    def keep_in(self, store: SignalStore) -> None: ...
 
 
 @dataclass(frozen=True, slots=True)

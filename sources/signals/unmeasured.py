@@ -15,11 +15,9 @@ class EmptyReader:
         self._lost = lost
 
     def latest(self, at: float) -> SignalHistory:
-        """Return one evaluation without readings."""
         return SignalHistory(times=np.array([at]), step=self._step, failures=self.failures(), lost=self._lost)
 
     def history(self, at: float, *, span: float) -> SignalHistory:  # noqa: ARG002  # part of the interface
-        """Return one evaluation without readings."""
         return self.latest(at)
 
     def pods(self, resource: str, at: float) -> Grid:  # noqa: ARG002  # part of the interface

@@ -56,7 +56,6 @@ def field_at(raw: object, *path: str) -> object:
 
 
 def text_at(raw: object, *path: str) -> str:
-    """Return a field that should be a string, or "" if it is none."""
     return value if isinstance(value := field_at(raw, *path), str) else ""
 
 

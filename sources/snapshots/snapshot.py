@@ -100,7 +100,6 @@ ADAPTER: Final = TypeAdapter(SnapshotDocument)
 
 
 def document(snapshot: Snapshot) -> SnapshotDocument:
-    """Convert a snapshot to the form in which it is saved."""
     cluster = snapshot.cluster
     return SnapshotDocument(
         kind="Snapshot",

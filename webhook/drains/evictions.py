@@ -103,7 +103,6 @@ class EvictionReviewer:
         return {f"notes {number}": self._notes.run for number in range(_WRITERS)}
 
     def flush(self) -> None:
-        """Write the queued notes."""
         self._notes.flush()
 
     step = flush

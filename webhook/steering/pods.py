@@ -85,7 +85,6 @@ class PodReviewer:
         self._gates.step()
 
     def flush(self) -> None:
-        """Lift the last gates."""
         self._gates.flush()
 
     def why_unready(self) -> str | None:

@@ -44,7 +44,6 @@ def why_not_installable(version: str, *, of_kubelets: bool) -> str | None:
 
 
 def is_openshift(cluster: Cluster) -> bool:
-    """Return whether the nodes are OpenShift's."""
     return any("node.openshift.io/os_id" in node.labels for node in cluster.nodes.values())
 
 

@@ -128,7 +128,6 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def is_called_for_pods(entry: Raw) -> bool:
-    """Return whether a webhook's rules name pods."""
     return any({"pods", "*", "*/*"} & {*rule["resources"]} for rule in entry.get("rules") or ())
 
 

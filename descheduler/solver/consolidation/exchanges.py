@@ -32,7 +32,6 @@ class NodeSearch:
 
     @property
     def chosen(self) -> Bools:
-        """Return a mask of the candidates that the plan empties."""
         return ~self._packing.stays[self._candidates]
 
     def fill(self) -> Bools:

@@ -53,7 +53,6 @@ class Packing:
 
     @property
     def score(self) -> Score:
-        """Return how good the plan is."""
         return Score(self._closed, self._weight, -self.cost)
 
     def pods_on(self, node: int) -> list[int]:

@@ -41,7 +41,6 @@ class PodConstraint:
         self.pods = frozenset[int]().union(*(members for members, _ in self._counts))
 
     def change(self, pod: int, old: int, new: int) -> None:
-        """Record that a pod moved from node `old` to node `new`."""
         old = self._regions.of[old]
         new = self._regions.of[new]
         if old != new:
@@ -254,7 +253,6 @@ class PodConstraints:
                 self.of.setdefault(pod, []).append(tie)
 
     def change(self, pod: int, old: int, new: int) -> None:
-        """Record that a pod moved from node `old` to node `new`."""
         for tie in self.of.get(pod, ()):
             tie.change(pod, old, new)
 

@@ -44,7 +44,6 @@ class Model:
         self.builder.hint(self.values(where))
 
     def values(self, where: Ints) -> Values:
-        """Return the value of every variable in a plan."""
         return self.layout.values(where, self.builder)
 
     def plan(self, values: Values) -> Ints:

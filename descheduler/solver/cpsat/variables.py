@@ -71,7 +71,6 @@ class Sum:
         self.coefficients.append(coefficient)
 
     def extend(self, variables: Iterable[int], coefficient: int = 1) -> None:
-        """Add several terms with one coefficient."""
         for variable in variables:
             self.add(variable, coefficient)
 
@@ -88,7 +87,6 @@ class Sum:
 
 
 def sum_of(sums: Iterable[Sum]) -> Sum:
-    """Add up several sums."""
     result = Sum()
     for addend in sums:
         result = result.plus(addend)
@@ -154,11 +152,9 @@ class ModelBuilder:
         constraint.linear.domain.extend([min(max(least - total.constant, LEAST), MOST), MOST])
 
     def one_of(self, literals: Sequence[int]) -> None:
-        """Require exactly one of the booleans to be true."""
         self._constraints.add().exactly_one.literals.extend(literals)
 
     def limit(self, row: int, most: int) -> None:
-        """Change a row's upper bound."""
         domain = self._constraints[row].linear.domain
         domain.clear()
         domain.extend([LEAST, most])

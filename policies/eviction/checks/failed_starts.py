@@ -46,7 +46,6 @@ class LandingTimes:
 
     @staticmethod
     def of(policy: Policy) -> LandingTimes:
-        """Read both durations from a policy."""
         return LandingTimes(ready_for=policy.eviction.ready_for, timeout=policy.eviction.landing_timeout)
 
 

@@ -27,7 +27,6 @@ _URGENT_PLANS: Final = frozenset({RULE, RELIEF})
 
 
 def limit_key(limit: Limit, *, workload: WorkloadRef | None, namespace: str, node: str) -> LimitKey:
-    """Return the key under which a limit counts an eviction."""
     match limit.scope:
         case "workload":
             return workload

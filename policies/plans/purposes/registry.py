@@ -25,7 +25,6 @@ PURPOSES: Final[tuple[PlanPurpose, ...]] = (
 
 
 def purpose_of(trigger: str) -> PlanPurpose:
-    """Return the purpose of the plans with this trigger. Plans for pending pods have several triggers."""
     if trigger == UNHELD:
         return UNRESERVED_PODS
     return next((purpose for purpose in PURPOSES if purpose.name == trigger), PENDING_PODS)

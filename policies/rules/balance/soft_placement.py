@@ -231,6 +231,5 @@ TYPES: Final = tuple(_FINDERS)  # the most important first
 
 
 def build(settings: RuleSettings) -> Rule:
-    """Return the rule for one kind of soft constraint."""
     aim, find = _FINDERS[type(settings)]
     return Rule(propose=partial(_propose, aim, find), needs_signals=False, gain=gain_in(aim))

@@ -157,7 +157,6 @@ _NO_LABELS: Final[dict[str, str]] = {}
 
 
 def intern_or_none(text: str | None) -> str | None:
-    """Intern a string, or return None if it is empty or absent."""
     return intern(text) if text else None
 
 

@@ -349,7 +349,6 @@ def _devices(spec: _Raw, status: _Raw) -> tuple[str, ...]:
 
 
 def decode_device_claims(spec: _Raw, status: _Raw) -> tuple[DeviceClaim, ...]:
-    """Return the DRA claims of a pod or a template."""
     made = {
         claim_status["name"]: claim_status.get("resourceClaimName")
         for claim_status in status.get("resourceClaimStatuses") or ()

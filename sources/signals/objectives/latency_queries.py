@@ -102,7 +102,6 @@ class PodMetric:
 
     @property
     def family(self) -> str:
-        """The histogram's name without `_bucket`."""
         return self.metric.removesuffix("_bucket")
 
     def buckets(self, pods: PodPatterns | None, *, span: float = RANGES[-1]) -> str:
