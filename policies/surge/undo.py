@@ -198,8 +198,8 @@ def _despite_own_eviction(state: ReplicaSetState, new: Pod) -> Step:
 
 
 def _worker_at_risk(step: Step, state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:
-    """Return the worker that a step would evict, if the rollback has time to wait for its task."""
-    if record is None or record.surge is None or not record.is_worker or _is_overdue(state, record):
+    """Return the worker that a step would evict. No deadline ends the wait for its task."""
+    if record is None or record.surge is None or not record.is_worker or state.final:
         return None
     if step.verb is Verb.EVICT_OLD:
         return state.old

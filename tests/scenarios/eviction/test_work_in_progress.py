@@ -194,15 +194,20 @@ def test_a_rollback_for_any_other_cause_waits_for_the_task_of_the_replacement():
         assert shop.until(lambda: pod_names(shop, "worker") == [original], 420)
 
 
-def test_a_rollback_waits_for_a_task_no_longer_than_the_move_may_last():
+def test_a_rollback_waits_for_a_task_that_outlasts_the_deadline():
     with RecommendedShop(nodes=2) as shop:
         original = start_moving_idle_worker(shop)
         shop.uses("worker", BUSY)
+        shop.wait(120)
+        both = pod_names(shop, "worker")
 
-        assert shop.until(lambda: shop.records()[0].surge.phase is SurgePhase.UNDONE, 720)
+        shop.wait(780)
         (record,) = shop.records()
-        assert 0 <= record.ended_at - record.surge.deadline <= 30
-        assert pod_names(shop, "worker") == [original]
+        assert shop.server.clock.now() > record.surge.deadline + 120
+        assert (record.surge.phase, len(both), pod_names(shop, "worker")) == (SurgePhase.GIVING_BACK, 2, both)
+        shop.uses("worker", IDLE)
+
+        assert shop.until(lambda: pod_names(shop, "worker") == [original], 480)
 
 
 @pytest.mark.parametrize("only_safe_moves", [True, False])
