@@ -297,7 +297,7 @@ def _aborts(
 
 
 def _requested_abort(plan: Plan) -> str | None:
-    return None if plan.abort is None else f"aborted by a user: {plan.abort or 'no reason given'}"
+    return None if plan.abort is None else f"abort requested: {plan.abort or 'no reason given'}"
 
 
 def _lost_nodes(plan: Plan, counted: Mapping[WorkloadRef, ControllerTally], now: Cluster) -> Iterator[str]:

@@ -19,6 +19,7 @@ _MENTION: Final = re.compile(
     | (?:/namespaces/|namespace\ \\?") ({_NAMESPACE})                    # in the API server's errors
     | (?:namespace|pod)\w*=~?\\?"                                        # a query or series in Prometheus' errors
     | (?<=policy\ was\ rejected:\ ) .                                    # the error quotes the policy
+    | (?<=paused\ by\ ) . | (?<=abort\ requested:\ ) .                 # an administrator's name and words
     """,
     re.VERBOSE,
 )

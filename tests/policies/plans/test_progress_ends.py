@@ -13,8 +13,8 @@ from tests.policies.plans.under_way import ALL_BOUND, BEFORE, BIG_BOUND, GONE, W
 
 
 def test_a_person_ends_it() -> None:
-    assert seen(BEFORE, the_papers_plan(abort="release day")).abort == "aborted by a user: release day"
-    assert seen(BEFORE, the_papers_plan(abort="")).abort == "aborted by a user: no reason given"
+    assert seen(BEFORE, the_papers_plan(abort="release day")).abort == "abort requested: release day"
+    assert seen(BEFORE, the_papers_plan(abort="")).abort == "abort requested: no reason given"
 
 
 def test_a_rollout_ends_it_also_where_pods_are_missing_for_it() -> None:
@@ -120,5 +120,5 @@ def test_what_could_not_be_read_is_no_end_and_no_progress(kind: str) -> None:
     assert (found.waiting, found.abort) == ((f"could not be read: {kind}: timeout",), None)
     assert [str(entry) for entry in found.standing] == ["default/web-2"]
     assert found.counts == PlanProgress(moved=1)
-    assert seen(blind, the_papers_plan(abort="enough")).abort == "aborted by a user: enough"
+    assert seen(blind, the_papers_plan(abort="enough")).abort == "abort requested: enough"
     assert seen(replace(ALL_BOUND, unreadable={"persistentvolumes": "403"})).done

@@ -3,6 +3,7 @@
 import pytest
 
 from policies.placement.filter_reasons import TEXTS
+from policies.values.controls import Pause
 from policies.values.other_namespaces import WITHHELD, confined_to
 
 KNOWN = {"shop", "lab", "2024", "shop-eu", "my-shop"}
@@ -32,6 +33,12 @@ KNOWN = {"shop", "lab", "2024", "shop-eu", "my-shop"}
 @pytest.mark.parametrize("known", [None, KNOWN])
 def test_a_text_ends_before_another_namespace_and_its_figures(shown, withheld, known):
     assert confined_to("shop", shown + withheld, known) == shown + WITHHELD
+
+
+def test_no_team_reads_who_has_paused_bayplan_or_why():
+    pause = Pause(by="alice@example.com", at=0, reason="the payments team has an incident")
+
+    assert confined_to("shop", f"rolled back: {pause}", KNOWN) == f"rolled back: paused by {WITHHELD}"
 
 
 @pytest.mark.parametrize("text", ["label team/owner is required", 'failed to pull image "myorg/app:1.2"'])

@@ -9,7 +9,8 @@ from bayplan.plan.abort import request_plan_abort
 from policies.values.other_namespaces import WITHHELD
 from policies.values.pods import LATENCY, NO_EVICT
 from simulator.cluster import budget, deployment, service
-from simulator.kube.objects import kind_named
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure, kind_named
 from simulator.loads import Profile
 from simulator.services import OWN
 from tests.scenarios.recommended import EVICTED_FIRST, PINNED, RecommendedShop, pod_spec
@@ -115,16 +116,29 @@ def test_a_waiting_pod_is_not_told_whose_pdb_is_in_the_way(teams):
 
 
 def test_a_word_with_a_slash_is_not_taken_for_a_namespace(teams):
+    teams.add("lab/forecast", "n1")
+    teams.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
+    teams.server.faults.add(Fail(Failure(403, "Forbidden", "myorg/app:1.2 is pinned")), path="*/eviction")
+    teams.start()
+
+    def told():
+        return " ".join(event["message"] for event in teams.server.all("events", "lab"))
+
+    assert teams.until(lambda: "myorg/app:1.2 is pinned" in told(), 900), told()
+
+
+def test_no_team_reads_why_an_administrator_has_aborted_a_plan(teams):
     teams.scatter()
     teams.cluster.kubelets.start_after = 60
     teams.start()
     teams.add("shop/checkout", None, cpu=6)
     assert teams.until(teams.records, 120), teams.refusals
 
-    request_plan_abort(teams.server, OWN, name=None, reason="myorg/app:1.2 is broken; ask lab/forecast")
+    request_plan_abort(teams.server, OWN, name=None, reason="the forecast team has an incident")
 
     assert teams.until(lambda: teams.told("shop", "PlanAborted"), 120)
-    assert teams.told("shop", "PlanAborted").endswith(f"myorg/app:1.2 is broken; ask {WITHHELD}")
+    assert teams.told("shop", "PlanAborted").endswith(f"abort requested: {WITHHELD}")
+    assert "the forecast team has an incident" in str(teams.server.all("placementplans")[0]["status"])
 
 
 def test_an_observed_plan_names_no_unlisted_namespace(teams):
