@@ -42,6 +42,13 @@ def uncounting_annotations(hold: EvictionHold, pod: Pod) -> dict[str, str]:
     return {DO_NOT_DISRUPT: f"{max(1, math.floor(hold.veto_until - pod.started_at))}{OWN_DURATION}"}
 
 
+def why_counted_twice(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str | None:
+    """Return a message if the pod has no place for Bayplan's veto. An owner's is never replaced, even a void one."""
+    if hold.drainer is Drainer.KARPENTER and DO_NOT_DISRUPT in pod.annotations and is_evictable(pod, context):
+        return f"the pod has its own {DO_NOT_DISRUPT}, so Karpenter would add a node for the second copy"
+    return None
+
+
 def is_silenced_by_veto(hold: EvictionHold, now: float) -> bool:
     """Return whether Karpenter has stopped asking for a pod, and will not ask before the veto is gone."""
     return hold.last_request_at + NOTE_EVERY + _RETRIES_EVERY < now < hold.veto_until - _RETRIES_EVERY

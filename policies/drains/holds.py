@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.drains import eligibility, replacements, stranded
-from policies.drains.autoscalers import is_silenced_by_veto, why_looping
+from policies.drains.autoscalers import is_silenced_by_veto, why_counted_twice, why_looping
 from policies.drains.callers import is_listed
 from policies.drains.deadlines import deadline_of, end_by_notice, end_of_surge, longest_hold, slowdown_of
 from policies.drains.new_nodes import why_no_node_comes
@@ -273,6 +273,7 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
         objections = (
             eligibility.why_budget_is_shared(pod, context),
             eligibility.why_host_path_is_shared(pod, context, closed=hold.drainer is not Drainer.UNKNOWN),
+            why_counted_twice(hold, pod, context),
             why_looping(hold, pod, state.others, context),
         )
         yield from ((PassCause.CANNOT_SURGE, why) for why in objections if why)

@@ -1,4 +1,4 @@
-"""The real Karpenter's drains: alone, with Bayplan, and with Bayplan but without the veto on held pods."""
+"""The real Karpenter's drains: alone, with Bayplan, and of pods that cannot take Bayplan's veto."""
 
 import time
 from contextlib import suppress
@@ -115,10 +115,9 @@ def test_alone_there_are_gaps(binaries, disturb):
 
 
 @pytest.mark.parametrize("disturb", [consolidation, downsizing, drift, expiry])
-def test_without_the_veto_more_nodes_are_bought_but_the_loop_ends(binaries, disturb):
+def test_pods_with_a_veto_of_their_own_cost_no_further_node(binaries, disturb):
     with trial(binaries, bayplan=True) as run:
-        # Bayplan does not replace an owner's veto, even one that has expired.
         bought, rests = play(run, OLDER, disturb, annotations={DO_NOT_DISRUPT: "1s"})
 
         assert rests
-        assert bought > NEEDED[disturb]
+        assert bought <= NEEDED[disturb]

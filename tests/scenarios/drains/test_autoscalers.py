@@ -46,6 +46,25 @@ def test_bayplan_evicts_under_the_veto(new_site, start):
     assert (site.hold().outcome, site.hold().gap) == ("replaced", 0)
 
 
+@pytest.mark.parametrize(
+    ("own", "taint", "pdb", "surges"),
+    [
+        ("false", TAINT, None, False),
+        ("1s", TAINT, None, False),
+        ("false", TAINT, {"minAvailable": 1}, True),  # or the drain would never end
+        ("false", None, None, True),
+    ],
+)
+def test_karpenter_gets_no_second_copy_of_a_pod_that_cannot_take_the_veto(new_site, own, taint, pdb, surges):
+    template = {"metadata": {"annotations": {DO_NOT_DISRUPT: own}}}
+    site = new_site(start_after=5).add(pdb=pdb, patch={"spec": {"template": template}}).start()
+    drain = site.drain(taint=taint)
+    site.run(2)
+    assert bool(site.detached()) == surges
+    site.run(18)
+    assert drain.took is not None
+
+
 def test_a_pause_ends_the_veto(new_site):
     site = new_site(start_after=1000).add().start()
     drain = begin(site)
