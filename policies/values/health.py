@@ -41,11 +41,13 @@ class PodHealth:
     """The details of a bound pod that is not Ready or has restarted.
 
     `state` is `status.reason`, such as `Evicted`. `conditions` are kept only while the pod is not Ready.
+    `partly_ready` means that one of its main containers is ready nonetheless, as when only a sidecar crashes.
     """
 
     state: str = ""
     containers: tuple[ContainerHealth, ...] = ()
     conditions: tuple[PodCondition, ...] = ()
+    partly_ready: bool = False
 
     def of(self, roles: Container[Role]) -> list[ContainerHealth]:
         """Return the containers that have one of these roles."""

@@ -296,6 +296,8 @@ def _add_health(status: Raw, health: PodHealth) -> None:
         if container.out_of_memory and container.exit_code is None:
             encoded["lastState"] = {"terminated": {"reason": OOM_KILLED}}
         status.setdefault(STATUS_LISTS[container.role], []).append(encoded)
+    if health.partly_ready:
+        status.setdefault("containerStatuses", []).append({"name": "ready", "ready": True})
     if health.conditions:
         status["conditions"] = [
             {"type": condition.type, "status": condition.status, "reason": condition.cause}

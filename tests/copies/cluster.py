@@ -173,6 +173,7 @@ PODS = {
     "mixed": {"version": VERSION},
     "near-by": {},
     "unserved": {},
+    "half-crashing": {"ready": False, "ready_since": None, "health": replace(CRASHING, partly_ready=True)},
 }
 NODE_STORAGE = NodeStorage(node_terms=(IN_ZONE,), host_path=True, claims=("own",))
 WORKLOADS = {

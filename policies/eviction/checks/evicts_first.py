@@ -21,19 +21,21 @@ EVICTS_FIRST: Final = "evicts-first"
 def check_evicts_first(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod would have to be evicted before its replacement runs.
 
-    The message says why the replacement cannot start first. A pod that has just failed a probe is protected too.
+    The message says why the replacement cannot start first. A pod that has just failed a probe is protected too, and so
+    is one in which one container works while another crashes.
 
     What to do: Fix that cause. If the workload can spare a pod, annotate it with `bayplan.dev/move-for-load: "true"`.
     """
     pod = candidate.pod
-    is_stuck = candidate.action is Action.RESTART and not pod.ready
+    partly_ready = pod.health is not None and pod.health.partly_ready
+    is_stuck = candidate.action is Action.RESTART and not pod.ready and not partly_ready
     if candidate.surge or is_stuck or not context.policy.eviction.only_safe_moves:
         return None
     if moves_as_job(pod, context) or _cannot_wait(candidate, context):
         return None
     if _has_opted_in(candidate, context) and not (pod.ready and _will_soon_surge(candidate, context)):
         return None
-    loss = "a Ready pod" if pod.ready else "a pod that may turn Ready"
+    loss = "a Ready pod" if pod.ready else "a ready container" if partly_ready else "a pod that may turn Ready"
     return Refusal(EVICTS_FIRST, f"{context.ref(candidate)} would lose {loss}")
 
 

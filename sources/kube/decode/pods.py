@@ -460,6 +460,7 @@ def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
         state=intern(status.get("reason") or ""),
         containers=_containers(containers),
         conditions=tuple(map(_condition, status.get("conditions") or ())),
+        partly_ready=any(container.get("ready") for container in status.get("containerStatuses") or ()),
     )
 
 

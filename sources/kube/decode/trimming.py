@@ -47,7 +47,7 @@ _CONTAINER: Final = _keep(
 )
 _STATE: Final = _keep("", waiting=_keep("reason"), terminated=_keep("reason exitCode"))
 _CONTAINER_STATUS: Final = _keep(
-    "name imageID allocatedResources restartCount", resources=_REQUESTS, state=_STATE, lastState=_STATE
+    "name imageID allocatedResources restartCount ready", resources=_REQUESTS, state=_STATE, lastState=_STATE
 )
 _VOLUME: Final = _keep("name", image=_keep("reference"), **dict.fromkeys(STORAGE_SOURCES))
 _POD: Final = {

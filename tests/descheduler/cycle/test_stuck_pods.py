@@ -2,11 +2,13 @@
 
 from itertools import pairwise
 
+import pytest
+
 from descheduler.reporting.decisions import DecisionKind
 from policies.scope import steered_nodes
 from policies.values.status import State
 from simulator.kube.objects import merged, timestamp
-from tests.descheduler.cycle.stuck_pods import add, alone, crash, fail
+from tests.descheduler.cycle.stuck_pods import CRASHING, add, alone, crash, fail
 from tests.descheduler.cycles import eviction_times, refusals
 from tests.descheduler.site import OWN
 from tests.descheduler.surging import layout, single, surge
@@ -31,6 +33,31 @@ def test_the_only_replica_is_restarted_if_it_is_crashing():
 
     assert (site.evictions(), result.status.state, result.troubles) == (["web-0"], State.ACTING, {})
     assert "Rule tooManyRestarts: 7 restarts (threshold is 5)" in site.events("Evicted")[0][1]
+
+
+WORKING = {"name": "working", "ready": True, "restartCount": 0, "state": {"running": {}}}
+SIDECAR = {"name": "sidecar", **CRASHING}
+
+
+@pytest.mark.parametrize(
+    ("containers", "sidecars", "opt_in", "is_restarted"),
+    [
+        pytest.param([WORKING, SIDECAR], [], "false", False, id="a second container crashes"),
+        pytest.param([WORKING], [SIDECAR], "false", False, id="a native sidecar crashes"),
+        pytest.param([WORKING], [SIDECAR], "true", True, id="the owner has opted in"),
+        pytest.param([{"name": "main", **CRASHING}], [WORKING], "false", True, id="only a native sidecar works"),
+    ],
+)
+def test_a_restart_ends_no_container_that_works(containers, sidecars, opt_in, is_restarted):
+    site = alone({"tooManyRestarts": {"threshold": 5, "includeInitContainers": True}}, onlySafeMoves=True)
+    add(site, "web", "n1")
+    crash(site, "web-0")
+    status = {"containerStatuses": containers, "initContainerStatuses": sidecars}
+    site.edit("pods", "web-0", {"metadata": {"annotations": {"bayplan.dev/move-for-load": opt_in}}, "status": status})
+
+    blocked = refusals(site.process())
+
+    assert (site.evictions(), blocked) == ((["web-0"], {}) if is_restarted else ([], {"web-0": "evicts-first"}))
 
 
 def test_restarts_that_do_not_help_back_off_and_stop_nothing_else():
