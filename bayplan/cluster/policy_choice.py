@@ -14,7 +14,7 @@ from bayplan.options import is_preset, policy_file
 from bayplan.policy_files import read_given_policy
 from bayplan.terminal import echo
 from policies.model.loading import LoadedPolicy, load, load_preset
-from policies.model.policy import Policy
+from policies.model.policy import DEFAULT_SCHEDULER, Policy
 from policies.model.presets import DEFAULT_PRESET
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
 from sources.kube.decode.fields import unix_seconds
@@ -82,6 +82,15 @@ class NoInstalledPolicy(click.UsageError):
 def default_choice() -> ChosenPolicy:
     """Return the shipped preset, which a command goes by if no policy is given or installed."""
     return ChosenPolicy(load_preset(DEFAULT_PRESET), Origin.PRESET, DEFAULT_PRESET)
+
+
+def as_if_installed(chosen: ChosenPolicy) -> ChosenPolicy:
+    """Let the shipped preset cover the default scheduler's pods too, as the chart does. Leave other policies alone."""
+    if (chosen.origin, chosen.name) != (Origin.PRESET, DEFAULT_PRESET):
+        return chosen
+    scope = chosen.policy.scope
+    wider = scope.model_copy(update={"scheduler_names": (*scope.scheduler_names, DEFAULT_SCHEDULER)})
+    return replace(chosen, loaded=replace(chosen.loaded, policy=chosen.policy.model_copy(update={"scope": wider})))
 
 
 def given_policy(path: Path | None) -> ChosenPolicy:

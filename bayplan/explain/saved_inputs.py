@@ -12,7 +12,7 @@ import numpy as np
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS
 from bayplan.cluster.live_sources import Json
-from bayplan.cluster.policy_choice import given_policy
+from bayplan.cluster.policy_choice import as_if_installed, given_policy
 from bayplan.exits import NotInstalled
 from bayplan.explain.live_drains import ROOM
 from bayplan.explain.live_inputs import eviction_context
@@ -65,7 +65,7 @@ class SavedInputs:
     ) -> None:
         self.namespace = namespace
         self.records = snapshot.records
-        self.chosen = given_policy(policy)
+        self.chosen = as_if_installed(given_policy(policy))
         self.loaded = self.chosen.loaded
         self.missing = {**snapshot.cluster.unreadable, **snapshot.lacks}
         self.traces: Mapping[str, Traces | None] = {}

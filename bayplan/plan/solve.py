@@ -10,7 +10,7 @@ from typing import Any, Final, Literal
 import click
 
 from bayplan.cluster.access import ClusterAccess, cluster_connection, live_policy, live_snapshot
-from bayplan.cluster.policy_choice import ChosenPolicy, given_policy
+from bayplan.cluster.policy_choice import ChosenPolicy, as_if_installed, given_policy
 from bayplan.examples import examples
 from bayplan.exits import BadSnapshot
 from bayplan.fewer_nodes.search import (
@@ -172,7 +172,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     if max_nodes is not None:
         raise click.UsageError("--max-nodes needs --consolidate")
     changes = {"time_limit": time_limit, "order": order, "price": price, "solver": solver}
-    chosen = live_policy(whence, policy) if live else given_policy(policy)
+    chosen = as_if_installed(live_policy(whence, policy) if live else given_policy(policy))
     wanted = with_plan_overrides(_runnable_here(chosen), changes)
     if snapshot:
         taken = _read(snapshot, whole=whole)

@@ -3,6 +3,7 @@
 import json
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -46,6 +47,21 @@ def solved(*arguments: str) -> dict[str, Any]:
     result = run(*arguments, "--output", "json")
     assert result.exit_code == Exit.OK, result.output
     return json.loads(result.stdout)  # type: ignore[no-any-return]  # JSON has no types
+
+
+@pytest.mark.parametrize("options", [(), ("--policy", "recommended-v2")])
+def test_the_preset_covers_the_default_schedulers_pods(tmp_path: Path, options: tuple[str, ...]) -> None:
+    cluster = opted_in(paper_cluster())
+    pods = {uid: replace(pod, scheduler_name="default-scheduler") for uid, pod in cluster.pods.items()}
+    path = tmp_path / "cluster.json"
+    write_snapshot(Snapshot(cluster=replace(cluster, pods=pods)), path)
+
+    plan = run(str(path), *options)
+    node = CliRunner().invoke(main, ["explain", "node", "n2", f"--snapshot={path}", "--output=json", *options])
+
+    assert "1 move would place default/pod4, but plan.eviction.minReadyReplicas is 1" in plan.stdout
+    assert "ready-floor" in node.stdout
+    assert "out of scope" not in plan.stdout + node.stdout
 
 
 @pytest.mark.parametrize("solver", ["bayplan", "repaired"])
