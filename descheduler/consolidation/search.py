@@ -18,7 +18,7 @@ from descheduler.solver.solution import Options, Solver, Stop
 from policies.consolidation.batches import own_moves, seconds_needed
 from policies.consolidation.daemons import why_daemons_fill
 from policies.consolidation.last_pods import DEFAULT_THRESHOLD
-from policies.consolidation.local_data import why_data_is_not_located, why_data_is_unknown, why_volumes_are_missing
+from policies.eviction.local_data import why_data_is_not_located, why_data_is_unknown, why_volumes_are_missing
 from policies.values.consolidation import Consolidation, EmptiedNode, Move, Stay, StayReason
 from policies.values.formatting import format_count
 from policies.values.resources import CPU, MEMORY

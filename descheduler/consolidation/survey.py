@@ -14,7 +14,6 @@ from policies.consolidation.daemons import DaemonBudgets, daemon_share_limit, wh
 from policies.consolidation.immovable import goes_with_node
 from policies.consolidation.last_pods import NOT_DRAINED, why_too_full_to_drain
 from policies.consolidation.limits import under_consolidation
-from policies.consolidation.local_data import nodes_with_data, why_data_is_unknown
 from policies.consolidation.nodes import (
     evened_out_by,
     why_never_emptied,
@@ -26,6 +25,7 @@ from policies.consolidation.nodes import (
 from policies.consolidation.pins import UNMEASURED, PinFinder, can_wait_for, is_leaving, pin_by
 from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
+from policies.eviction.local_data import nodes_with_data, why_data_is_unknown
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.values.consolidation import Pin, Remedy, Stay, StayReason
 from policies.values.evictions import Refusal

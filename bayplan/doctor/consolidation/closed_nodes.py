@@ -12,8 +12,8 @@ from bayplan.importing.profiles import read_profiles
 from bayplan.importing.settings import CannotImportError, Settings
 from bayplan.installation.permissions import NeededRight, is_allowed, why_unrestricted
 from bayplan.installation.reader import DESCHEDULER, REAPPLY, RUN_AS_LOOP, InstallationReader
-from policies.consolidation.local_data import nodes_with_data, why_data_is_not_located
 from policies.consolidation.nodes import is_control_plane
+from policies.eviction.local_data import nodes_with_data, why_data_is_not_located
 from policies.values.cluster import CLAIMS, CLOSED_TAINT, VOLUMES, Node, is_closed
 from policies.values.formatting import first_and_count
 from policies.values.handover import NODE_POOL, OpenCause, closed_until, is_being_removed, rests_until

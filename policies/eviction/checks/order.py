@@ -276,6 +276,13 @@ SAFETY_CHECKS: Final[tuple[SafetyCheck, ...]] = (
         remedy="narrow `scope.excludeNodes`",
     ),
     SafetyCheck(
+        storage.IDLE_DATA,
+        storage.check_idle_data,
+        duration=RefusalDuration.OPEN_ENDED,
+        traits=_NO_CLEAN_UP | _AT_START,
+        protects="nodes with data that an autoscaler could remove",
+    ),
+    SafetyCheck(
         workload.ROLLOUT,
         workload.check_rollout,
         duration=_BRIEF,

@@ -7,7 +7,7 @@ import pytest
 
 from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
-from policies.consolidation.local_data import nodes_with_data
+from policies.eviction.local_data import nodes_with_data
 from policies.values.cluster import VOLUMES
 from policies.values.volumes import Claim
 from simulator.cluster import deployment
