@@ -157,22 +157,19 @@ def test_every_headline_is_checked():
     assert re.findall(r"(?m)^\* \[?([\w ]*)", section("What else it gains")) == list(HEADLINES)
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/is-it-for-you.md"])
-def test_outages_in_random_drains_are_those_that_were_measured(page):
-    (told,) = re.findall(r"\d+ of \d+ outages", (ROOT / page).read_text())
+def test_outages_in_random_drains_are_those_that_were_measured():
+    (told,) = re.findall(r"\d+ of \d+ outages", README)
 
     assert told in linked_section("docs/measurements/results.md", "random-drains")
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/is-it-for-you.md"])
-def test_cost_of_the_extender_is_that_of_the_file_that_assess_prints(page):
+def test_cost_of_the_extender_is_that_of_the_file_that_assess_prints():
     measured = linked_section("docs/measurements/speed.md", "what-the-extender-costs")
     rows = re.findall(r"\| (?:50, the default \| none|.*as in the README\*\*) \| (\d+) .*\| ([\d.]+) \|", measured)
     (_, stock_cpu), (rate, cpu) = ([*map(float, row)] for row in rows)
-    told = (ROOT / page).read_text()
 
-    assert f"{cpu / stock_cpu:.1f} times the CPU time" in told
-    assert f"binds about {round(rate, -1):.0f} pods a second" in told
+    assert f"{cpu / stock_cpu:.1f} times the CPU time" in README
+    assert f"binds about {round(rate, -1):.0f} pods a second" in README
 
 
 def test_readme_is_short():

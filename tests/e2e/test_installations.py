@@ -147,7 +147,7 @@ def test_pressure_of_pods_is_right_although_samples_are_unevenly_spaced(url):
 def test_the_live_check_finds_nothing_wrong_with_the_default_preset(url, server):
     for installation in INSTALLATIONS:
         text = SHIPPED
-        if server is VictoriaMetrics and installation.kubelet == 15:  # as docs/is-it-for-you.md#limits advises
+        if server is VictoriaMetrics and installation.kubelet == 15:  # as docs/setup/metrics-sources.md advises
             text = text.replace("staleAfter: 60s", "staleAfter: 90s")
         policy = pointed(text, url, installation)
         report = probed(policy if installation in WITH_MEMORY else measuring(policy, "cpu", "io"), server)
