@@ -124,14 +124,19 @@ class Launch:
 def as_in_pod(plane: ControlPlane, account: str) -> tuple[str, ...]:
     """Return a launcher whose process finds one of Bayplan's ServiceAccounts where a pod would. It needs root."""
     token = plane.run.write(f"{account}.token", plane.service_account_token(OWN, account, seconds=_DAY))
-    folder, (host, _, port) = "/run/secrets/kubernetes.io/serviceaccount", urlsplit(plane.server).netloc.partition(":")
+    return *with_service_account(token, ca=Path(plane.admin.ca_file), server=plane.server), BAYPLAN
+
+
+def with_service_account(token: Path, *, ca: Path, server: str) -> tuple[str, ...]:
+    """Return what precedes a command so that it alone finds these files where a pod would. It needs root."""
+    folder, (host, _, port) = "/run/secrets/kubernetes.io/serviceaccount", urlsplit(server).netloc.partition(":")
     steps = (
         "mount -t tmpfs tmpfs /run",
         f"install -D {token} {folder}/token",
-        f"install {plane.admin.ca_file} {folder}/ca.crt",
+        f"install {ca} {folder}/ca.crt",
         f'exec env KUBERNETES_SERVICE_HOST={host} KUBERNETES_SERVICE_PORT={port} HOME=/run "$0" "$@"',
     )
-    return "unshare", "--mount", "sh", "-ec", "; ".join(steps), BAYPLAN
+    return "unshare", "--mount", "sh", "-ec", "; ".join(steps)
 
 
 class AdminClient:

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 import numpy as np
 
 from evaluation.objectives.world import World
+from evaluation.peer.program import PeerSettings
 from evaluation.recorded import services
 from policies.model.policy import Policy
 from policies.values.pods import LATENCY
@@ -102,7 +103,7 @@ class _LatentDemand(services.RecordedDemand):
         return self._errors[pod][1]
 
 
-def play(world: World, policy: Policy | None, *, declares: bool, seed: int) -> dict[str, float | None]:
+def play(world: World, policy: Policy | PeerSettings | None, *, declares: bool, seed: int) -> dict[str, float | None]:
     """Return the percentages of pod time in which objectives are missed, and the figures of any recorded load."""
     loads = _LatentDemand(world, declares=declares, seed=seed)
     figures = services.play(world.history, policy, seed=seed, loads=loads)

@@ -9,6 +9,7 @@ from typing import Final
 from evaluation import pages
 from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
 from evaluation.intervals import mean_interval
+from evaluation.objectives import peer_settings
 from evaluation.objectives.playing import play
 from evaluation.objectives.world import draw_world, with_workers
 from evaluation.recorded.clusters import KINDS
@@ -29,6 +30,7 @@ ARMS: Final = {
 _BASELINES: Final = ("stock", "without")
 _SEEDS: Final = range(3)
 _SECONDS: Final = 150.0  # of processor time for a run with the services
+_PEER_SECONDS: Final = 12.0
 _COLUMNS: Final = {
     "missed": "time above objective, %",
     "others_missed": "the same for other pods, %",
@@ -53,6 +55,8 @@ def measure(run: ExperimentRun) -> Figures:
     world = draw_world(trace, seed=run.seed, hours=float(run.settings["hours"]), kind=kind)
     if arm == "workers":
         world = with_workers(world, seed=run.seed)
+    if arm == "peer":
+        return play(world, peer_settings.TRIED[str(run.settings["peer"])], declares=False, seed=run.seed)
     return play(world, None if arm == "stock" else policy_of(arm), declares=arm not in _BASELINES, seed=run.seed)
 
 
@@ -75,6 +79,17 @@ _EXPERIMENTS: Final = (
     _experiment("objectives-workers", "workers"),
 )
 _AT_LOWER_PEAKS: Final = {peak: _experiment(f"objectives-peak-{peak}", *_PEAK_ARMS, peak=peak) for peak in _LOWER_PEAKS}
+_PEER_SEARCH: Final = Experiment(
+    name="peer-search",
+    runs=[
+        ExperimentRun(
+            settings={"arm": "peer", "hours": HOURS, "trace": trace, "peer": name}, seed=seed, cost=_PEER_SECONDS
+        )
+        for seed, trace, name in product(peer_settings.SEEDS, TRACES, peer_settings.TRIED)
+    ],
+    measure=measure,
+    optional=True,
+)
 
 
 def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
@@ -87,6 +102,7 @@ def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         "objectives": pages.table(["", *_COLUMNS.values()], _by_arm(runs)),
         "objectives-peaks": pages.table(peaks_head, _by_peak(runs_by_peak)),
         "objectives-traces": pages.table(details_head, _by_trace(runs_by_peak)),
+        "peer-search": peer_settings.search_table(results[_PEER_SEARCH.name].whole()),
         "objectives-floor": _mean(runs.where(arm="stock"), "floor"),
         "less-missed": _reduction(runs, "missed"),
         "less-overload": _reduction(runs, "hot_pod_time"),
@@ -128,4 +144,4 @@ def _reduction(runs: ResultSet, figure: str) -> str:
     return f"{1 - after / before:.0%}" if before else "n/a"
 
 
-STUDY: Final = pages.Study(experiments=(*_EXPERIMENTS, *_AT_LOWER_PEAKS.values()), blocks=_blocks)
+STUDY: Final = pages.Study(experiments=(*_EXPERIMENTS, *_AT_LOWER_PEAKS.values(), _PEER_SEARCH), blocks=_blocks)

@@ -6,12 +6,13 @@ CPU from its start, and the old pod until the end of its grace period.
 
 import math
 from collections.abc import Mapping, Sequence
-from contextlib import closing
+from contextlib import ExitStack, closing
 from dataclasses import dataclass, field, replace
 from typing import Final
 
 import numpy as np
 
+from evaluation.peer.program import PeerSettings
 from evaluation.recorded.clusters import CORES
 from evaluation.recorded.judging import DAY
 from evaluation.recorded.traces import SLOTS_PER_DAY
@@ -134,13 +135,13 @@ class _Meter:
         self.demand += float(load.sum())
         self.excess += float(np.maximum(load - HOT, 0).sum())
 
-    def figures(self, *, pod_days: float) -> dict[str, float | None]:
+    def figures(self, *, pod_days: float, peer_evictions: int) -> dict[str, float | None]:
         moves = [record for record in map(decode_record, self.records.values()) if record.uses_limits]
         landed = [one.destination == one.verification.node for one in moves if one.verification.node]
         return {
             "hot_pod_time": 100 * self.hot_pods / self.pods,
             "excess": 100 * self.excess / self.demand,
-            "moves": 100 * len(moves) / pod_days,
+            "moves": 100 * (len(moves) + peer_evictions) / pod_days,
             "replacements": len(landed),
             "on_checked_node": sum(landed),
             "pending_pod_time": 100 * self.pending_pods / self.pods,
@@ -148,18 +149,23 @@ class _Meter:
 
 
 def play(
-    history: ClusterHistory, policy: Policy | None, *, seed: int, loads: RecordedDemand | None = None
+    history: ClusterHistory, policy: Policy | PeerSettings | None, *, seed: int, loads: RecordedDemand | None = None
 ) -> dict[str, float | None]:
-    """Return percentages, and moves per 100 pods and day. Without a policy, kube-scheduler runs alone."""
+    """Return percentages, and moves per 100 pods and day.
+
+    Without a policy, kube-scheduler runs alone. With `PeerSettings`, kubernetes-sigs/descheduler takes Bayplan's place.
+    """
     loads, meter, pace = loads or RecordedDemand(), _Meter(), Pace()
     use = history.demand[:, np.unique(history.workload, return_index=True)[1]]
-    with closing(SimulatedCluster(seed=seed, loads=loads, solve_pace=SolvePace(resident=False))) as cluster:
+    cluster = SimulatedCluster(seed=seed, loads=loads, solve_pace=SolvePace(resident=False))
+    with closing(cluster), ExitStack() as programs:
         cluster.server.join(loads)
         _populate(cluster, history, loads)
         cluster.server.join(meter)
         cluster.server.join(pace)
         _play_past(cluster, loads, use[: history.start], step=history.step)
-        if policy is not None:
+        peer = programs.enter_context(policy.running(cluster)) if isinstance(policy, PeerSettings) else None
+        if isinstance(policy, Policy):
             cluster.install(dump(enforcing(policy)))
         for slot in range(history.start, len(use)):
             loads.slot = slot
@@ -173,7 +179,8 @@ def play(
                 if second % _SAMPLE_EVERY == _SAMPLE_AT:
                     meter.sample(cluster, loads)
             cluster.server.calls.clear()  # a day of calls would take hundreds of megabytes
-    return meter.figures(pod_days=len(history.node) * (len(use) - history.start) * history.step / DAY)
+    pod_days = len(history.node) * (len(use) - history.start) * history.step / DAY
+    return meter.figures(pod_days=pod_days, peer_evictions=0 if peer is None else peer.evictions)
 
 
 def _play_past(cluster: SimulatedCluster, loads: RecordedDemand, use: Floats, *, step: float) -> None:
