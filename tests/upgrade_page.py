@@ -16,9 +16,16 @@ WITH_KUSTOMIZE = "Uninstall with kubectl or Kustomize"
 WITH_ARGO_CD = "Uninstall with Argo CD"
 REINSTALL = "Reinstall"
 DRAINS_OFF = "Turn drains off without Helm"
+FROM_OVERLAYS = "From the Kustomize overlays"
+BACK_TO_0_3 = "Rolling back to 0.3.0"
 
 SECTIONS = sections_in(guide.section(guide.UPGRADE))
 SECTIONS[DRAINS_OFF] = sections_in(guide.read("docs/setup/platforms.md"))[DRAINS_OFF]
+SECTIONS |= {
+    heading: text.replace("REGISTRY", guide.REGISTRY)
+    for heading, text in sections_in(guide.read("CHANGELOG.md")).items()
+    if heading in {FROM_OVERLAYS, BACK_TO_0_3}
+}
 
 
 def commands(heading):

@@ -10,7 +10,7 @@ from sources.kube.surge.admission_policy import REACH_PATH
 
 FROM_OVERLAY: Final = error(
     "this installation was made from the overlays of Bayplan 0.3.0",
-    "render the chart, and apply it in their place: docs/operate/upgrade.md#from-the-kustomize-overlays",
+    'render the chart, and apply it in their place: see "From the Kustomize overlays" in the changelog',
 )
 _ANY_PREFIX: Final = ":.*bayplan-"  # only the overlays' admission policies allow for renamed accounts
 

@@ -21,7 +21,6 @@ from tests.manifests import NAMESPACE, identity
 from tests.nodes import guide
 from tests.samples import samples_in, sections_in
 
-HEADING = "From the Kustomize overlays"
 LEFT_OVER = "Remove what the chart no longer renders"
 APPLY = (guide.namespace_command(), guide.apply_command())
 OVERLAYS = {
@@ -63,7 +62,12 @@ def test_rendered_chart_updates_the_overlay_in_place_and_narrows_its_rights(plan
     before, rights, record = live(plane, released), rights_by_account(plane), plane.admin.get(f"{RECORDS}/moved")
     assert may_evict_in(plane) == set(NAMESPACES)
 
-    checkout.run(*(one.replace("layout: webhook", f"layout: {layout}") for one in upgrade_page.commands(HEADING)))
+    checkout.run(
+        *(
+            one.replace("layout: webhook", f"layout: {layout}")
+            for one in upgrade_page.commands(upgrade_page.FROM_OVERLAYS)
+        )
+    )
     if layout == "control-plane-host":
         checkout.edit("deploy/recipes/namespace.yaml", ": restricted", ": privileged")
     checkout.render()
@@ -90,7 +94,7 @@ def test_what_the_overlay_had_and_the_policy_does_not_need_is_removed(plane, tmp
     (tmp_path / "previous.yaml").write_text(released)
     _, *removal = (one.command for one in samples_in(sections_in(guide.section(guide.TEMPLATE))[LEFT_OVER]))
 
-    checkout.run(*upgrade_page.commands(HEADING))
+    checkout.run(*upgrade_page.commands(upgrade_page.FROM_OVERLAYS))
     checkout.render()
     checkout.run(*APPLY, *removal)
 

@@ -199,7 +199,7 @@ def roll_back_during_a_move(installation):
     cluster.plane.kubectl("taint", "node", TAINTED, "example.com/gpu-")
     cluster.kubelets.slow_starts = False
     last_run = installation.report()["lastRun"]
-    installation.checkout.run(upgrade_page.command(upgrade_page.ROLL_BACK, "webhookconfiguration"), roll_back)
+    installation.checkout.run(upgrade_page.command(upgrade_page.BACK_TO_0_3, "webhookconfiguration"), roll_back)
 
     def acts_again():
         report = installation.report()

@@ -103,7 +103,7 @@ def test_helm_drops_the_fixed_path_keeps_the_secret_one_and_rolls_back(installed
     installed.helm("rollback", "bayplan")
     assert installed.paths() == installed.poll() == secret
 
-    installed.plane.kubectl(*upgrade_page.command(upgrade_page.ROLL_BACK, "webhookconfiguration").split()[1:])
+    installed.plane.kubectl(*upgrade_page.command(upgrade_page.BACK_TO_0_3, "webhookconfiguration").split()[1:])
     installed.helm("rollback", "bayplan", "1")
     assert installed.paths() == ["/evictions", "/pods"]
 

@@ -67,4 +67,4 @@ def test_an_installation_from_an_overlay_is_told_to_render_the_chart(enforce):
 
     assert report.startswith("1. error [installation] this installation was made from the overlays")
     assert "\n2. " not in report
-    assert all("render the chart" in text and "docs/operate/upgrade.md" in text for text in (report, step))
+    assert all("render the chart" in text and "in the changelog" in text for text in (report, step))
