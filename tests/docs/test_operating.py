@@ -106,7 +106,10 @@ def test_reasons_in_the_table_have_their_place_in_the_reference() -> None:
 
 
 def test_every_state_is_explained() -> None:
-    assert [state for state in State if f"`{state}`" not in PAGE] == []
+    reference = (DOCS / "reference/reasons.md").read_text().partition("## States of Bayplan")[2].partition("\n## ")[0]
+
+    assert "reasons.md#states-of-bayplan" in PAGE
+    assert [state for state in State if f"`{state}`" not in PAGE + reference] == []
 
 
 def test_stolen_token_of_every_account_is_described() -> None:

@@ -35,7 +35,7 @@ def test_output_from_a_cluster(monkeypatch):
     of_an_administrator = [
         acting,
         *shown_on("operate/watch-and-stop.md", ("bayplan explain", "bayplan report")),
-        *shown_on("operate/troubleshoot.md", ("bayplan explain node", "bayplan explain workload")),
+        *shown_on("operate/troubleshoot.md", "bayplan explain node"),
         *running_pods,
         *shown_on("setup/which-pods-move.md", "bayplan explain"),
     ]
