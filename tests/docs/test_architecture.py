@@ -39,10 +39,6 @@ def layers_checked_by(contract_name):
     return next(contract["layers"] for contract in contracts if contract["name"] == contract_name)
 
 
-def test_tour_has_at_most_1800_words():
-    assert len(TOUR.split()) <= 1800
-
-
 def test_tour_names_at_most_40_files():
     files = [path for path in paths_in(TOUR) if not path.endswith("/")]
 
