@@ -45,12 +45,12 @@ BUDGETS = {
     "measurements/results.md": 1500,
     "measurements/methods.md": 2500,
     "measurements/speed.md": 1200,
-    "measurements/papers.md": 1800,
-    "architecture.md": 1800,
-    "design/load.md": 2300,
-    "design/moves.md": 2200,
+    "measurements/papers.md": 1350,
+    "architecture.md": 1400,
+    "design/load.md": 2250,
+    "design/moves.md": 2150,
     "design/plans.md": 1800,
-    "testing.md": 1500,
+    "testing.md": 1400,
 }
 
 

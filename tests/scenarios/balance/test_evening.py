@@ -1,4 +1,7 @@
-"""`recommended-v2`, unchanged, evens out a Deployment after a node has returned."""
+"""`recommended-v2`, unchanged, evens out a Deployment after a node has returned.
+
+The published result of deschedbench is that of its commit 92b6bdf.
+"""
 
 from collections import Counter
 from contextlib import closing

@@ -96,9 +96,9 @@ def main(arguments: Sequence[str]) -> int:
             columns[name] = _measure(plane, contender, nodes=given.nodes, minutes=given.churn, seed=given.seed).cells()
     rows = ([label, *(cells[label] for cells in columns.values())] for label in columns["Bayplan"])
     size = f"{given.nodes} nodes, {given.nodes * PODS_PER_NODE:,} pods, {given.churn:g} min of churn"
-    size += f" ({commits.describe_commit()})"
     table = results.markdown([size, *columns], rows)
-    print(table + results.format_facts(results.machine_facts() | {"load average": results.load_average()}))
+    facts = {"commit": commits.describe_commit(), "load average": results.load_average()}
+    print(table + results.format_facts(results.machine_facts() | facts))
     if (given.nodes, given.churn) == (_NODES, _CHURN_MINUTES):
         pages.update(PAGE, {"repair": table})
         print(f"written to {PAGE}")
