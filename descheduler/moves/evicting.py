@@ -51,23 +51,23 @@ _POLL_SECONDS: Final = 0.1
 LEASE: Final = "lease"
 """This descheduler is no longer the leader.
 
-What to do: Wait for the new leader to decide again.
+What to do: Wait.
 """
 RECORD_KEEPING: Final = "ledger"
 STOPPING: Final = "stopping"
 """The descheduler is shutting down.
 
-What to do: Wait for its successor to decide again.
+What to do: Wait.
 """
 STALE: Final = "stale-decision"
 """The decision is older than `signals.staleAfter`.
 
-What to do: Wait for the next cycle. If this keeps ending plans, shorten `plan.timeLimit`.
+What to do: If this keeps ending plans, shorten `plan.timeLimit`.
 """
 POLICY: Final = "policy-changed"
 """The policy changed after the decision.
 
-What to do: Wait for the next cycle.
+What to do: Wait.
 """
 _SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 

@@ -5,7 +5,7 @@ from typing import Final
 NOT_ACKNOWLEDGED: Final = "not-acknowledged"
 """No extender is running, or a replica did not acknowledge the plan within 5 s.
 
-What to do: Run `bayplan doctor`. Look for replicas of an earlier version or layout.
+What to do: Run `bayplan doctor`.
 """
 SLOT: Final = "slot"
 """The descheduler could not take or renew the PlanSlot.
@@ -35,12 +35,12 @@ What to do: Look for a slow shutdown, a finalizer or a late replacement, and run
 UNCONFIRMED: Final = "unconfirmed"
 """The API server did not confirm that it stored the plan.
 
-What to do: Wait for the next plan.
+What to do: Wait.
 """
 TAKEN_OVER: Final = "taken-over"
 """A new leader found its predecessor's unfinished plan.
 
-What to do: Wait for the next plan.
+What to do: Wait.
 """
 FAILED: Final = "failed"
 """The descheduler crashed while it carried out the plan.

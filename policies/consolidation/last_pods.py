@@ -24,7 +24,7 @@ IGNORED_BY_DRAINS: Final = frozenset({pod_checks.CRITICAL, pod_checks.PROTECTED,
 NOT_DRAINED: Final = "not-drained"
 """Under `lastPods: leave`, the autoscaler would not drain this pod, or the drain would cause downtime.
 
-What to do: Follow the message. Usually the workload needs a second replica and a PDB.
+What to do: Usually the workload needs a second replica and a PDB.
 """
 DEFAULT_THRESHOLD: Final = 0.5  # Cluster Autoscaler's default --scale-down-utilization-threshold
 LONGEST_GRACE: Final = 600.0  # its default --max-graceful-termination-sec

@@ -8,7 +8,7 @@ from typing import Final
 WAITING: Final = "waiting"
 """Bayplan delays the eviction while the replacement starts.
 
-What to do: Let the drain retry.
+What to do: Wait.
 """
 REPLACED: Final = "replaced"
 """The replacement is Ready.

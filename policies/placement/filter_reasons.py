@@ -12,17 +12,17 @@ class Reason(StrEnum):
     BUOYANCY = "buoyancy"
     """These nodes are overloaded, counting the load that is expected from pods that have just arrived.
 
-    What to do: Check the other reasons. No autoscaler adds a node for this reason, so add one yourself if needed.
+    What to do: No autoscaler adds a node for this reason, so add one yourself if needed.
     """
     STEERING = "steering"
-    """Bayplan has just moved the workload off these nodes. It never filters out the last node for this.
+    """Bayplan never filters out the last node for this reason.
 
-    What to do: Check the other reasons.
+    What to do: No action is needed.
     """
     PLANNED = "planned"
-    """A plan has chosen another node for the pod.
+    """This lasts until the plan ends.
 
-    What to do: Wait for the plan to end.
+    What to do: Wait.
     """
     HELD = "held"
     """Your policy makes new pods wait during a plan.
@@ -30,24 +30,24 @@ class Reason(StrEnum):
     What to do: Wait, or set `plan.hold: reservations` and `plan.blocking: false`.
     """
     RESERVED = "reserved"
-    """A plan has reserved the free capacity of these nodes.
+    """This lasts until the plan ends.
 
-    What to do: Wait, raise the pod's priority, or run `bayplan plan abort`.
+    What to do: If the pod cannot wait, raise its priority, or run `bayplan plan abort`.
     """
     SHUTS_OUT = "shuts-out"
-    """The pod would keep a planned pod off these nodes.
+    """This lasts until the plan ends.
 
-    What to do: Wait, raise the pod's priority, or run `bayplan plan abort`.
+    What to do: If the pod cannot wait, raise its priority, or run `bayplan plan abort`.
     """
     KEPT_ROOM = "kept-room"
     """`plan.keepRoom` keeps this capacity free, but only while the pod fits elsewhere.
 
-    What to do: Check the other reasons.
+    What to do: No action is needed.
     """
     PLACEHOLDERS = "placeholders"
     """The pod is meant to take the capacity of an overprovisioning placeholder.
 
-    What to do: Wait. This ends within a minute.
+    What to do: This ends within a minute.
     """
     SURGE = "surge"
     """On these nodes, the replacement could break the topology spread once the old pod is gone.
@@ -57,22 +57,22 @@ class Reason(StrEnum):
     LEFT_OUT = "left-out"
     """A replacement avoids unmeasured nodes while another node fits.
 
-    What to do: Check the other reasons.
+    What to do: No action is needed.
     """
     DESTINATION = "destination"
-    """The replacement goes to the node that Bayplan chose. This lasts for one scheduling attempt.
+    """This lasts for one scheduling attempt.
 
     What to do: No action is needed.
     """
     AWAITING = "awaiting"
-    """These nodes are kept for the replacement of a pod that is moving.
+    """This ends once that replacement is scheduled.
 
-    What to do: Wait a moment.
+    What to do: Wait.
     """
     CONDITION = "condition"
     """The rule `nodeConditions` moves pods off these nodes. They are filtered out only while another node fits.
 
-    What to do: Check the other reasons.
+    What to do: No action is needed.
     """
     PLATFORM = "platform"
     """The replacement's image may not run on these nodes.
@@ -82,12 +82,12 @@ class Reason(StrEnum):
     SAMPLE = "sample"
     """kube-scheduler offered only a sample of the nodes, and a better node lies outside it.
 
-    What to do: Wait a few seconds for the retry.
+    What to do: Wait.
     """
     ROLLBACK = "rollback"
-    """A move is being rolled back, and the pod's ReplicaSet is about to delete a pod without a node.
+    """The ReplicaSet is about to delete this pod.
 
-    What to do: Wait. This ends within a minute.
+    What to do: This ends within a minute.
     """
 
 

@@ -20,7 +20,7 @@ from policies.values.workload_kinds import traits_of
 AUTOSCALER: Final = "autoscaler"
 """A node autoscaler is adding a node for the pod, or has yet to decide.
 
-What to do: Wait for the node.
+What to do: Wait.
 """
 _ANSWERS_WITHIN: Final = 30.0  # three of Cluster Autoscaler's scans, or of Karpenter's longest batches
 _GPU_DELAY: Final = 30.0  # for which Cluster Autoscaler lets pods with GPUs gather

@@ -46,12 +46,12 @@ from policies.values.resources import NOTHING, Resources, total
 NO_ROOM: Final = "plan-room"
 """A destination no longer has enough free capacity.
 
-What to do: Wait for the next plan.
+What to do: Wait.
 """
 NO_NODE: Final = "plan-node"
 """A destination is gone, too new, or no longer suitable.
 
-What to do: Wait for the next plan.
+What to do: Wait.
 """
 # These three count the pod itself, so they are checked for all pods of a node together.
 _ONE_BY_ONE: Final = tuple(

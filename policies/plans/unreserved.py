@@ -30,7 +30,7 @@ What to do: Wait.
 _HAS_ROOM: Final = "has-room"
 """The Pending pod fits on a node without any move.
 
-What to do: Wait for kube-scheduler to retry it.
+What to do: Wait.
 """
 _STUCK_AFTER: Final = 60.0  # seconds after the grace period; arbitrary
 

@@ -24,7 +24,7 @@ What to do: Look in the message for the PDB, webhook or missing permission.
 PLAN_ACTIVE: Final = "plan-active"
 """A running plan has reserved the workload or the nodes.
 
-What to do: Wait for the plan to end.
+What to do: Wait.
 """
 _TEMPORARY: Final = checks_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE, UNKNOWN_LOAD}
 

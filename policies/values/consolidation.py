@@ -13,7 +13,7 @@ class StayReason(StrEnum):
     CONTROL_PLANE = "control-plane"
     """The node runs the control plane or etcd.
 
-    What to do: Bayplan never empties such a node.
+    What to do: No action is needed.
     """
     NOT_SELECTED = "not-selected"
     """The node is outside `plan.consolidation.nodeSelector` or `scope`, or is not one that the autoscaler removes.
@@ -70,7 +70,7 @@ class StayReason(StrEnum):
     NEEDED = "needed"
     """A Pending or drained pod needs the node's capacity, or the capacity that its pods would take.
 
-    What to do: Wait until that pod runs.
+    What to do: Wait.
     """
     MARGIN = "margin"
     """Without the node, too little would stay free for `plan.consolidation.margin`, a rollout or the recent peak.

@@ -72,8 +72,7 @@ class PassCause(StrEnum):
     other tools.
     """
     CANNOT_SURGE = "cannot-surge"
-    """The replacement could not start first, or fits on no node. Examples are a full ResourceQuota, a program that is
-    Ready only as the leader, and a single replica with a hostPath.
+    """The replacement could not start first, or fits on no node.
 
     What to do: Read the message of the pod's EvictionHold.
     """

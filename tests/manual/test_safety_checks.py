@@ -18,10 +18,12 @@ def test_every_check_has_a_section_in_the_order_in_which_it_is_asked() -> None:
 
 @pytest.mark.parametrize("check", PLAN_CHECKS, ids=lambda check: check.name)
 def test_every_check_says_what_it_means_and_what_to_do(check: SafetyCheck) -> None:
-    meaning, _, advice = section_of(check.name).partition("**What to do:**")
+    meaning, _, rest = (check.run.__doc__ or "").partition("What to do:")
+    advice = " ".join(rest.partition("\n\n")[0].split())
 
     assert len(meaning) > 40
-    assert advice.strip(), 'give the docstring a paragraph that begins "What to do:"'
+    assert advice, 'give the docstring a paragraph that begins "What to do:"'
+    assert (advice in section_of(check.name)) == (advice not in {"Wait.", "Nothing."})
 
 
 def test_no_two_checks_share_a_name() -> None:

@@ -13,6 +13,7 @@ The first paragraph is the meaning. Paragraphs other than that and the advice ar
 
 import ast
 import inspect
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum
@@ -23,6 +24,7 @@ from typing import Final
 
 ROOT: Final = Path(__file__).parents[2]
 ADVICE: Final = "What to do: "
+_NOTHING_TO_DO: Final = re.compile(r"No action is needed\.|Nothing\.|Wait\.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +38,12 @@ class Description:
     def as_item(self) -> str:
         """Return the description as an item of a Markdown list."""
         name = f"**`{self.word}`**: " if self.word else ""
-        return f"* {name}{self.meaning} {self.advice}".rstrip()
+        return f"* {name}{self.meaning} {shown_advice(self.advice)}".rstrip()
+
+
+def shown_advice(advice: str) -> str:
+    """Leave out the advice to do nothing. The page says once that this is what an entry without advice means."""
+    return "" if _NOTHING_TO_DO.fullmatch(advice) else advice
 
 
 def as_list(descriptions: Sequence[Description]) -> str:

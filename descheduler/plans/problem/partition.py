@@ -38,7 +38,7 @@ What to do: Give each pod its own volume.
 OTHER_SIZE: Final = "other-size"
 """The pod's replacement could take the place of a Pending replica of another size.
 
-What to do: Wait for the rollout to end.
+What to do: Wait.
 """
 # A pod that kube-scheduler is placing right now would be bound elsewhere and invalidate its plan. Creation times are
 # whole seconds, so a pod that appears two seconds old is at least one second old.

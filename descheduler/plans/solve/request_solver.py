@@ -64,17 +64,17 @@ _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 STANDBY: Final = "standby"
 """This replica is not the leader.
 
-What to do: Look at the leader instead.
+What to do: No action is needed.
 """
 RESTING: Final = "resting"
-"""Bayplan is backing off, as for five minutes after you abort a plan, or has not measured the nodes yet.
+"""Bayplan is backing off, as after an aborted plan, or has not measured the nodes yet.
 
 What to do: Wait.
 """
 CANCELLED: Final = "cancelled"
 """The search was interrupted.
 
-What to do: Wait for the next one.
+What to do: Wait.
 """
 BUSY: Final = "busy"
 """The descheduler is evicting other pods.
@@ -100,7 +100,7 @@ What to do: No action is needed.
 OUTDATED: Final = "outdated"
 """The measurements of the overloaded nodes are too old.
 
-What to do: Wait for the next cycle.
+What to do: Wait.
 """
 
 

@@ -64,8 +64,7 @@ _VOLUMES: Final = (cluster.CLAIMS, cluster.VOLUMES, cluster.STORAGE_CLASSES)
 def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Bayplan could not list objects that it needs to check the eviction.
 
-    What to do: Run `bayplan doctor`. Check the API server, and Bayplan's permissions for the kind that the message
-    names.
+    What to do: Run `bayplan doctor`, which checks the API server and Bayplan's permissions.
 
     Nodes, pods, PDBs and eviction records are always needed; controllers, volumes and attach limits only for pods that
     have them. Enforcing also needs Bayplan's Leases, which hold the pause.
@@ -110,7 +109,7 @@ def check_record_keeping(candidate: Candidate, context: EvictionContext) -> Refu
 
     Either there are `eviction.maxRecords` EvictionRecords already, or the record could not be written.
 
-    What to do: Wait for old records to expire. If this lasts, check the API server, or raise `eviction.maxRecords`.
+    What to do: If this lasts, check the API server, or raise that setting.
 
     Records are kept while a limit or cool-down needs them. Records of observed pods outside the scope never block a pod
     in scope, and no observed record blocks a real move. Clean-ups may fill at most half of the records.
@@ -143,7 +142,7 @@ def check_unusable_nodes(_candidate: Candidate, context: EvictionContext) -> Ref
 
     A node is unusable if it is cordoned, not Ready or being removed.
 
-    What to do: Wait until the upgrade or outage is over.
+    What to do: Wait.
     """
     left_out = len(context.view.left_out)
     nodes = len(context.cluster.nodes) - left_out
@@ -178,10 +177,10 @@ def find_lagging_replica(policy: Policy, controls: Controls, namespace: str | No
 def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No running extender serves the pod's scheduler, so nothing would send the new pod to the chosen node.
 
-    This blocks plans and moves for load. In the layout `webhook`, the check asks for the Deployment `bayplan-steering`
-    instead.
+    This blocks plans and moves for load. In the layout `webhook`, the Deployment `bayplan-steering` takes the
+    extender's place.
 
-    What to do: Run `bayplan doctor`. Start the extender or the webhook, and check `scope.schedulerNames`.
+    What to do: Run `bayplan doctor`, and check `scope.schedulerNames`.
 
     A replica serves its `scope.schedulerNames` if it has listed the cluster and renewed its Lease in the last 6 s. A
     webhook must also answer a dry run. A dry run only warns. `steering.requireExtender: false` disables this check.

@@ -378,8 +378,6 @@ FAILED_SURGE: Final = "failed-surge"
 def check_failed_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The workload's last move was rolled back, so Bayplan waits before it tries again.
 
-    The replacement did not start or was scheduled on an unsuitable node, or the eviction was blocked.
-
     What to do: Read the workload's Event `SurgeUndone`, and fix the cause.
 
     The wait is `eviction.coolDown`, and grows with each failure in a row.

@@ -33,7 +33,7 @@ RECORDED: Final = "recorded"
 def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Bayplan has already asked to evict this pod, and that request may still take effect.
 
-    What to do: Wait. `kubectl -n bayplan-system get evictionrecords` shows the request.
+    What to do: Wait.
 
     Only a refused attempt may be repeated. A dry run likewise reports each pod only once.
     """
@@ -56,7 +56,7 @@ _DOUBLINGS: Final = 30  # caps the exponent; the longest cool-down is reached mu
 def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The API server rejected the last eviction of this pod.
 
-    Bayplan retries after one minute, and doubles the wait each time.
+    Bayplan retries less and less often.
 
     What to do: Read the answer in `kubectl -n bayplan-system get evictionrecords -o wide`.
 
@@ -281,7 +281,7 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
 
     This keeps a pod that overloads every node from being passed around.
 
-    What to do: Wait. If the pod overloads its new node too, raise its requests.
+    What to do: If the pod overloads its new node too, raise its requests.
 
     `eviction.coolDown.initial` is multiplied by `factor` for each further move, up to `max`. A paced plan may move a
     pod a second time without that wait. A pod that gets less CPU since its move does not wait either.

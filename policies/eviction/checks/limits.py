@@ -65,7 +65,7 @@ PER_CYCLE: Final = "victims-per-node"
 def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Bayplan has already chosen `eviction.victimsPerNode` of this node's pods in this cycle.
 
-    What to do: Wait. Bayplan measures the node again before it moves another pod.
+    What to do: Wait.
 
     This does not delay `evenOut`.
     """
@@ -241,11 +241,9 @@ class Allowance(NamedTuple):
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A rate limit for the workload, namespace, node or cluster is used up.
 
-    The message names the limit, and says when it allows the next eviction. Moves that are not urgent leave about a
-    fifth of each limit for overloaded nodes.
+    Moves that are not urgent leave about a fifth of each limit for overloaded nodes.
 
-    What to do: Wait. If a limit blocks moves for hours, find the cause of the load before you raise it in
-    `eviction.limits`.
+    What to do: If a limit blocks moves for hours, find the cause of the load before you raise it in `eviction.limits`.
 
     All limits apply at once, and 0 forbids all evictions. Counts come from the EvictionRecords, so they survive
     restarts. Begun surges and evictions with an unknown outcome count; observed ones count only while observing.
@@ -415,7 +413,7 @@ WINDOW: Final = "window"
 def check_window(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The rule has maintenance windows, and none of them is open.
 
-    What to do: Wait, or change the rule's `windows`.
+    What to do: Wait.
     """
     rule = context.for_rule or candidate.rule
     settings = context.policy.rules.get(rule)

@@ -519,7 +519,7 @@ def refusal_in_turn(
 def check_needs_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """This kind of move must start the replacement first, and the pod does not allow that.
 
-    For example, a plan without the extender moves pods only in this way, so that it can roll a move back.
+    That applies to plans for an overloaded node, and to all plans without the extender.
 
     What to do: Run `bayplan explain pod` to see why the replacement cannot start first.
     """

@@ -32,7 +32,7 @@ STATIC: Final = "static"
 def check_static(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """The pod is a static pod or its mirror, and can run only on its node.
 
-    What to do: Nothing. Bayplan never evicts static pods.
+    What to do: Nothing.
     """
     if not candidate.pod.static:
         return None
@@ -45,7 +45,7 @@ DAEMON_SET: Final = "daemonset"
 def check_daemon_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod belongs to a DaemonSet, and would return to the same node.
 
-    What to do: Nothing. Bayplan never evicts these pods.
+    What to do: Nothing.
     """
     if not (traits_of(candidate.pod.owner).per_node or traits_of(context.ref(candidate)).per_node):
         return None
@@ -58,7 +58,7 @@ CRITICAL: Final = "system-critical"
 def check_critical(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """The pod has the priority of `system-cluster-critical` or `system-node-critical` (2000000000 or more).
 
-    What to do: Nothing. Only a drain moves these pods.
+    What to do: Nothing.
     """
     pod = candidate.pod
     if pod.priority_class in SYSTEM_CRITICAL:
@@ -97,9 +97,7 @@ SCOPE: Final = "scope"
 def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod is outside the `scope` of the policy or of the rule.
 
-    The message says whether its namespace, its labels or its scheduler is the cause.
-
-    What to do: Widen `scope`, or the rule's own `scope`. To let the pod move, also list its namespace in `enforce`.
+    What to do: Widen the `scope` that the message names, and list the pod's namespace in `enforce`.
 
     The scheduler matters only for plans and rules that need the extender. With `scope.enrolment`, the replacement's
     scheduler counts, as long as admission is known to work. With `steering.by: webhook`, the label
@@ -154,8 +152,8 @@ def check_pod_group(candidate: Candidate, context: EvictionContext) -> Refusal |
 
     Bayplan recognises native PodGroups, LeaderWorkerSet, JobSet, Kueue, scheduler-plugins, Volcano and Koordinator.
 
-    What to do: Usually nothing. If the message says that the group "may not survive", check that its PodGroup exists
-    and that Bayplan may list it.
+    What to do: If the message says that the group "may not survive", check that its PodGroup exists and that Bayplan
+    may list it.
 
     LeaderWorkerSet (even with `restartPolicy: None`), JobSet, Kueue, scheduler-plugins, Volcano and Koordinator groups
     are recognised by labels and annotations. A native PodGroup (`spec.schedulingGroup`) protects unless it is readable
@@ -178,9 +176,9 @@ _JOB_KINDS: Final = frozenset(name for name, kind in KINDS.items() if kind.finis
 def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod belongs to a running Job or CronJob, whose work would be lost.
 
-    What to do: Wait for the Job to end. If it keeps checkpoints, annotate it with `bayplan.dev/checkpoints: "true"`, so
-    that it may move for a Pending pod. It still stays if the eviction could fail it: through `backoffLimit`, a
-    `FailJob` rule or `activeDeadlineSeconds`. The message says what to change.
+    What to do: If it keeps checkpoints, annotate it with `bayplan.dev/checkpoints: "true"`, so that it may move for a
+    Pending pod. It still stays if the eviction could fail it: through `backoffLimit`, a `FailJob` rule or
+    `activeDeadlineSeconds`.
 
     That takes `plan.waitForJobs`; `checkpoints.py` has the conditions. A rule may remove the pods of a Job that has
     ended, if its `scope.ownerKinds.include` names their kind.
@@ -236,7 +234,7 @@ PENDING: Final = "pending"
 def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """The pod is not Running, so it causes no load.
 
-    What to do: Nothing. Run `bayplan explain pod` to see why it is Pending.
+    What to do: Nothing.
     """
     if candidate.pod.node is None:
         return Refusal(PENDING, f"{candidate.pod} is not bound to a node")
@@ -263,7 +261,7 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
     A value that Bayplan cannot read, such as `"False"` or an empty one, also protects the pod. Bayplan reads the
     annotations of Deployments, StatefulSets and ReplicaSets. For other workloads, annotate the pod template.
 
-    What to do: Ask whoever set the annotation whether it can be removed.
+    What to do: Ask its owner whether it can be removed.
 
     A `safe-to-evict-local-volumes` that is no list of volume names protects too. `eviction.deschedulerAnnotations` can
     weaken `prefer-no-eviction`, and let `evict` override `local-storage`, `claims` and `ready-floor`. Cluster
@@ -343,7 +341,7 @@ DETACHED: Final = "detached"
 def check_detached(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """Bayplan is already moving the pod, and has detached it from its ReplicaSet.
 
-    What to do: Wait. Bayplan evicts the pod once its replacement is Ready, or re-attaches it.
+    What to do: Wait.
     """
     if candidate.pod.detached is None:
         return None

@@ -15,14 +15,12 @@ DATA_STORE: Final = "data-store"
 def check_data_store(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod is the only replica of a well-known data store, such as Redis.
 
-    Bayplan moves it only to fix broken placement.
-
-    Bayplan reads only the image's name, so a client that uses the image `postgres` counts too.
+    Bayplan goes by [the image's name](#data-stores), so a client that uses the image `postgres` counts too.
 
     What to do: If it may restart, as a cache may, annotate it with `bayplan.dev/move-for-load: "true"`.
 
-    It is not moved for load, memory or objectives, by optional rules, or by any plan, consolidation included. An
-    annotation on the pod takes precedence over the workload's.
+    A fix of broken placement passes this check, but not `evicts-first`. An annotation on the pod takes precedence over
+    the workload's.
     """
     pod = candidate.pod
     if not pod.data_store or pod.phase is Phase.PENDING:  # a store that has not started holds nothing yet

@@ -162,7 +162,7 @@ NODE_BOUND_VOLUME: Final = "node-bound-volume"
 def check_node_bound_volume(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod has a volume that exists on only one node, or a PVC that is unbound or unknown.
 
-    What to do: Nothing, unless the workload can use network storage.
+    What to do: Use network storage if the pod should move.
 
     A volume is node-bound if it is `local` or `hostPath`, or its node affinity names one host or matches at most one
     node. Zones and regions do not count.

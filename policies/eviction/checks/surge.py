@@ -25,7 +25,7 @@ NO_SURGE: Final = "no-surge"
 def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Bayplan wanted to start the replacement first, but something now prevents that.
 
-    What to do: Look the message up under "Why a replacement cannot start first".
+    What to do: Look the message up in [the list of obstacles](#why-a-replacement-cannot-start-first).
 
     This applies only to changes between the decision and the start. A pod already known to be unable to surge is judged
     as a plain eviction, and `evicts-first`, `ready-floor` or `pdb` then says why no surge was possible.

@@ -94,7 +94,7 @@ class Copies(Flag):
     SINGLE_WORKER = auto()
     """The pod is a single replica that no Service selects, or whose name suggests a worker or a scheduler.
 
-    What to do: If two copies may run, annotate it with `bayplan.dev/surge: "true"`.
+    What to do: If two copies may run, annotate the workload with `bayplan.dev/surge: "true"`.
     """
     NO_PROBE = auto()
     """The pod has no readiness probe, and shows a sign of state.
@@ -145,22 +145,22 @@ class Copies(Flag):
     SECOND_WRITER = auto()
     """The pod is a single replica that can write to a shared volume.
 
-    What to do: If two copies may write, annotate it with `bayplan.dev/surge: "true"`.
+    What to do: If two copies may run, annotate the workload with `bayplan.dev/surge: "true"`.
     """
     DATA_STORE = auto()
     """The pod is the only replica of a data store, so two copies would split the writes.
 
-    What to do: If that is harmless, annotate it with `bayplan.dev/surge: "true"`.
+    What to do: If two copies may run, annotate the workload with `bayplan.dev/surge: "true"`.
     """
     GATEWAY_MISSES_ONE = auto()
     """A gateway would stop sending requests to the workload.
 
-    What to do: If that is acceptable, annotate it with `bayplan.dev/surge: "true"`.
+    What to do: If two copies may run, annotate the workload with `bayplan.dev/surge: "true"`.
     """
     GATEWAY_MISSES_ALL = auto()
     """In a drain, a gateway could see no ready replica, because several are replaced at once.
 
-    What to do: If that is acceptable, annotate the workload with `bayplan.dev/surge: "true"`.
+    What to do: If two copies may run, annotate the workload with `bayplan.dev/surge: "true"`.
     """
     BUSY = auto()
     """The workload is rolling out, is not fully available, or has another pod that is moving.

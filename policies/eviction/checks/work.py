@@ -18,8 +18,7 @@ def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Re
     A pod is a worker if no Service selects it, or if it looks like a queue worker or build agent. An unmeasured worker
     never counts as idle, and neither does one with a GPU. A busy worker stays even if its node runs short of memory.
 
-    What to do: Wait until it is idle. If its tasks are safe to retry, annotate it with
-    `bayplan.dev/move-for-load: "true"`.
+    What to do: If its tasks are safe to retry, annotate it with `bayplan.dev/move-for-load: "true"`.
 
     A surge does not help, because it ends the old pod too. Without `eviction.onlySafeMoves`, Services do not count, and
     a busy worker still moves to fix broken placement.

@@ -25,7 +25,7 @@ SOURCE_NODE: Final = "source-node"
 def check_source_node(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod's node is not Ready, is being drained or removed, or is in `scope.excludeNodes`.
 
-    What to do: Wait for the node to recover or go, or narrow `scope.excludeNodes`.
+    What to do: If the node is excluded by mistake, narrow that list.
 
     A cordon, a deletion, or a Cluster Autoscaler or Karpenter taint marks a drain.
     """
@@ -40,7 +40,7 @@ ROLLOUT: Final = "rollout"
 def check_rollout(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The workload is rolling out or scaling, or Bayplan does not know its kind.
 
-    What to do: Wait for the rollout. For a custom kind, such as a CloneSet, add it to `eviction.scalableOwners`.
+    What to do: Add a custom kind, such as a CloneSet, to `eviction.scalableOwners`.
 
     A custom owner is stable when its `scale` subresource shows the desired replicas, and its pods share one
     `controller-revision-hash`.
@@ -95,9 +95,9 @@ STATEFUL_SET_ORDER: Final = "stateful-set-order"
 def check_stateful_set_order(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Another pod of the StatefulSet must go first, or is missing, terminating or not Ready.
 
-    Bayplan evicts one pod at a time, starting with the highest ordinal that should move.
+    Bayplan starts with the highest ordinal that should move.
 
-    What to do: Wait, or run `bayplan explain pod` for the other pod.
+    What to do: If this lasts, run `bayplan explain pod` for the other pod.
 
     A protected candidate blocks lower ordinals.
     """
@@ -165,7 +165,7 @@ def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | N
 
     Its usage during warm-up is not representative.
 
-    What to do: Wait, or lower `eviction.minPodAge`.
+    What to do: Wait.
 
     Acting on that usage can cause eviction loops. To be restarted, an unready pod must have been on its node for that
     long.

@@ -31,7 +31,7 @@ RESOLVED: Final = "resolved"
 What to do: No action is needed.
 """
 NO_DESTINATION: Final = "no-destination"
-"""kube-scheduler would place the pod on no other node. The message counts the nodes by reason.
+"""kube-scheduler would place the pod on no other node.
 
 What to do: Add nodes, loosen the pod's constraints, or lower its requests.
 """
@@ -43,7 +43,7 @@ What to do: Add nodes, or loosen the pod's constraints.
 NO_HEADROOM: Final = "no-headroom"
 """With this pod, the destination would be overloaded, or too busy for a service on it.
 
-What to do: Wait for the next attempt, or add nodes.
+What to do: Add nodes if this lasts.
 """
 UNSAFE_LANDING: Final = "unsafe-landing"
 """kube-scheduler could choose a node on which the move would fail or do harm.

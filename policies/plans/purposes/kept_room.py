@@ -29,7 +29,7 @@ What to do: No action is needed.
 ROOM_LIMITS: Final = "room-limits"
 """The moves that `plan.room` allows are used up.
 
-What to do: Wait, or raise its limits.
+What to do: Raise its limits if you cannot wait.
 """
 _LONGEST_PERIOD: Final = 60.0  # seconds; arbitrary: minimum ages and windows expire without any event
 

@@ -26,7 +26,7 @@ from policies.values.resources import CPU
 NOBODY_WAITS: Final = "nobody-waits"
 """The pod gets all the CPU that it wants, and no pod that waits would gain from its move.
 
-What to do: No action is needed. If the pod that takes the free CPU must be faster, raise its request.
+What to do: If the pod that takes the free CPU must be faster, raise its request.
 """
 
 

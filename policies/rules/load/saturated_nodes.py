@@ -53,7 +53,7 @@ What to do: Wait.
 _STILL_TERMINATING: Final = "still-terminating"
 """An evicted pod is still running, so other pods with a long grace period stay.
 
-What to do: Wait for the named pod.
+What to do: Wait.
 """
 NO_CANDIDATE: Final = "no-candidate"
 """No pod that could help has a fresh measurement of the node's busiest resource.
@@ -61,9 +61,10 @@ NO_CANDIDATE: Final = "no-candidate"
 What to do: Run `bayplan doctor`.
 """
 NO_HISTORY: Final = "no-history"
-"""There are too few samples to tell whether the problem lasts. That is normal after a start without Prometheus.
+"""There are too few samples to tell whether the problem lasts. That is normal for a few minutes after a start without
+Prometheus.
 
-What to do: Wait a few minutes.
+What to do: Wait.
 """
 THIN_COVERAGE: Final = "coverage"
 """The share of fully measured nodes is below `signals.minCoverage`.

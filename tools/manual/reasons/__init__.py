@@ -9,16 +9,11 @@ from manual.reasons.preset_values import with_preset_values
 
 _INTRODUCTION: Final = """\
 Bayplan gives each decision a short reason, such as `pdb` or `no-destination`. You see it in `bayplan status`, \
-`bayplan explain`, Events, logs and metric labels. Search this page for the word to learn what it means and what to do.
-
-To get all the reasons for one pod, run:
-
-```console
-$ bayplan explain pod NAMESPACE/NAME
-```
+`bayplan explain`, Events, logs and metric labels. Search this page for the word. If its entry gives no advice, you \
+need not act: Bayplan works as intended, or tries again by itself.
 
 Settings are those of [the policy](policy.md), so in `values.yaml` they go under `policy:`. \
-The value in parentheses after a setting is that of the preset `recommended-v2`, where 0.35 means 35%.
+The value in parentheses after a setting is its default, where 0.35 means 35%.
 """
 
 

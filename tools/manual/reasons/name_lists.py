@@ -3,9 +3,8 @@
 from collections.abc import Iterable, Iterator
 
 from policies.model.loading import load_preset
-from policies.values import data_stores, state_signs
+from policies.values import data_stores
 from policies.values.gateways import GATEWAYS
-from policies.values.work_signs import WORDS_WITHOUT_PROBE, WORK_WORDS
 from sources.signals.objectives.known_histograms import KNOWN_HISTOGRAMS
 
 
@@ -15,8 +14,7 @@ def sections() -> Iterator[str]:
     yield "[Which pods move, and how](../setup/which-pods-move.md) explains what follows from the lists about pods."
     yield from _data_stores()
     yield from _gateways()
-    yield from _workers()
-    yield from _signs_of_state()
+    yield from _signs()
     yield from _scratch_volumes()
     yield from _histograms()
 
@@ -44,33 +42,20 @@ def _gateways() -> Iterator[str]:
     yield "\n".join(items)
 
 
-def _workers() -> Iterator[str]:
-    yield "### Signs of busy workers"
+def _signs() -> Iterator[str]:
+    yield "### Signs of workers and of state"
     yield (
-        "Bayplan looks for these words in the names of the workload, its containers and its images, and in the label "
-        "`app.kubernetes.io/component`. Common words such as `agent` and `processor` count only if the rest of the "
-        "name, or a missing port, also suggests a worker."
+        "Bayplan looks for words in the names of a workload, its containers and its images. `bayplan explain pod` and "
+        "`bayplan assess` name the sign that they find."
     )
-    for_any_pod = _quoted(sorted(WORK_WORDS - WORDS_WITHOUT_PROBE))
-    without_probe = _quoted(sorted(WORDS_WITHOUT_PROBE))
-    yield f"* Any pod: {for_any_pod}\n* A pod without a readiness probe: {without_probe}"
     yield (
-        "Other signs are a worker's command such as `rq worker`, a long grace period, a GPU without a readiness "
-        "probe, and a positive `controller.kubernetes.io/pod-deletion-cost`."
+        "* A **worker** has a word such as `worker`, `consumer` or `celery`, also in its command or in the label "
+        "`app.kubernetes.io/component`. Other signs are a long grace period, a GPU without a readiness probe, and a "
+        "positive `controller.kubernetes.io/pod-deletion-cost`. `policies/values/work_signs.py` has all the words.\n"
+        "* A program with **state** has a word such as `db`, `cache` or `wordpress`, or a store's port such as 5432. "
+        "Its only replica surges only if it has a readiness probe. With a word such as `beat`, `cron` or `leader`, it "
+        "needs an opt-in. `policies/values/state_signs.py` has all the words and ports."
     )
-
-
-def _signs_of_state() -> Iterator[str]:
-    yield "### Signs of state"
-    yield (
-        "A single replica with a sign of state needs a readiness probe for its replacement to start first. If the sign "
-        "is of work that must not run twice, it needs an opt-in. The signs include a data store's name, and these "
-        "words in the name of an image, a container or the Deployment:"
-    )
-    meanings = state_signs._WORDS  # noqa: SLF001  # only this page needs the whole list
-    items = [f"* {meaning}: {_quoted(words.split())}" for meaning, words in meanings.items()]
-    ports = ", ".join(map(str, state_signs.STORE_PORTS))
-    yield "\n".join([*items, f"* a store's port: {ports}"])
 
 
 def _scratch_volumes() -> Iterator[str]:

@@ -3,6 +3,7 @@
 import inspect
 from typing import Final
 
+from manual.descriptions import shown_advice
 from manual.markdown import page
 from policies.eviction.checks.order import PLAN_CHECKS, SafetyCheck, Trait
 
@@ -42,7 +43,7 @@ def _entry(check: SafetyCheck) -> list[str]:
     if not has_list:
         meaning = meaning.replace("\n\n", " ", 1)  # the summary line opens the first paragraph
     paragraphs = [text if text.startswith("* ") else _on_one_line(text) for text in meaning.split("\n\n")]
-    return [f"### `{check.name}`", *paragraphs, f"**{_ADVICE}** {_on_one_line(advice)}"]
+    return [f"### `{check.name}`", *paragraphs, shown_advice(_on_one_line(advice))]
 
 
 def _on_one_line(text: str) -> str:

@@ -5,6 +5,7 @@ A constant belongs to a section by the file that defines it, so a new one needs 
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Final
 
 from descheduler.solver.solution import Proof
 from manual.descriptions import (
@@ -23,6 +24,8 @@ from policies.values.handover import OpenCause
 from policies.values.service_states import ServiceState
 from policies.values.status import State
 from policies.values.surges import Cause
+
+_OPT_IN: Final = 'If two copies may run, annotate the workload with `bayplan.dev/surge: "true"`.'
 
 
 def sections() -> Iterator[str]:
@@ -60,10 +63,13 @@ def _surges() -> Iterator[str]:
     yield "## Why a replacement cannot start first"
     yield (
         "Bayplan can start the new pod first (a surge) only for a Deployment, or for an Argo Rollout with "
-        "`eviction.surge.argoRollouts`. Otherwise it evicts first, if the safety checks allow that. "
+        "`eviction.surge.argoRollouts`. A pod that cannot surge [usually stays](#evicts-first). "
         "`bayplan explain pod` describes the obstacle in a sentence."
     )
-    yield as_list([obstacle for obstacle in members(Copies) if obstacle.meaning])
+    obstacles = [obstacle for obstacle in members(Copies) if obstacle.meaning]
+    yield as_list([obstacle for obstacle in obstacles if obstacle.advice != _OPT_IN])
+    yield f"Two copies may do harm in the next cases. {_OPT_IN}"
+    yield as_list([replace(obstacle, advice="") for obstacle in obstacles if obstacle.advice == _OPT_IN])
     yield (
         "Bayplan also asks the API server. A full ResourceQuota prevents a surge, and so does a Service or "
         "NetworkPolicy that selects on `pod-template-hash`, or another ReplicaSet that would adopt the pod."
@@ -75,7 +81,10 @@ def _surges() -> Iterator[str]:
 
 def _filtered_nodes() -> Iterator[str]:
     yield "## Why a node is filtered out (FailedScheduling)"
-    yield "The quoted texts appear in the Event `FailedScheduling` of a Pending pod."
+    yield (
+        "The quoted texts appear in the Event `FailedScheduling` of a Pending pod. "
+        "If the pod stays Pending, look at the Event's other reasons first."
+    )
     reasons = described_members(Reason)
     yield as_list([_with_event_text(reason) for reason in reasons])
 
