@@ -46,7 +46,7 @@ class Buoyancy(Section):
         default="score",  # a bad release must not get a node filtered out
         description="What happens to a node whose pods miss their `slos`: nothing (`off`), the extender ranks it "
         "lower (`score`), or may also filter it out (`filter`). While the rule `objectives` is on, `score` does "
-        "nothing: the extender ranks nodes by the load that their services tolerate.",
+        "nothing.",
     )
     max_refused_nodes: Share = Field(
         default=0.5,

@@ -11,8 +11,8 @@ class Drains(Section):
 
     enabled: Flag = Field(
         default=False,  # it needs the component `drains`
-        description="Delays evictions in the namespaces of `enforce`, and only records them elsewhere. It does not "
-        "depend on `eviction.surge.enabled`.",
+        description="Delays evictions in the namespaces of `enforce`, even without `eviction.surge.enabled`. "
+        "Elsewhere it only records them.",
     )
     enforce: tuple[NamespaceOrAll, ...] = Field(
         default=(),

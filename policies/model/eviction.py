@@ -33,8 +33,7 @@ DEFAULT_READY_FOR: Final = 30.0  # seconds; catches most crashes at start-up
 class Limit(Section):
     """A rate limit allows `max` evictions in any `window`.
 
-    All rate limits of a list apply at once. If a fix has just used up a limit of 1, even an urgent move waits until the
-    window ends.
+    All rate limits of a list apply at once.
     """
 
     scope: Literal["workload", "namespace", "node", "cluster"] = Field(
@@ -178,7 +177,7 @@ class MoveCost(Section):
         le=100,
         strict=True,
         description="The cost of moving a StatefulSet's pod, where an ordinary pod costs 1. Bayplan prefers the "
-        "cheapest move that helps. Plans count the cost against `plan.price`.",
+        "cheapest move that helps.",
     )
     claims: int = Field(
         default=3,
@@ -213,8 +212,8 @@ class Surging(Section):
 
     enabled: Flag = Field(
         default=False,  # a program may assume that it runs alone
-        description="Starts the new pod before the old one is evicted, wherever possible. Single replicas then move "
-        "without downtime, but two copies run for a while.",
+        description="Starts the new pod before the old one is evicted, wherever possible. Two copies then run for a "
+        "while.",
     )
     without_probe: Flag = Field(
         default=False,
@@ -256,14 +255,12 @@ class Eviction(Section):
 
     paused: Flag = Field(
         default=False,
-        description="Blocks all of Bayplan's evictions, for example in an incident. Scheduling and reports go on.",
+        description="Blocks all of Bayplan's evictions, as `bayplan pause` does.",
     )
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,  # low, because a move takes minutes to show its effect
-        description="How many pods Bayplan may evict in a given time. Plans and the rule `evenOut` have their own "
-        "rate limits. If you make one here stricter than the built-in default, it also binds `evenOut` and plans for "
-        "Pending pods. Fixes that start the new pod first skip the four limits of `recommended-v2`, unless you "
-        "change one.",
+        description="How many pods Bayplan may evict in a given time. Plans, the rule `evenOut` and fixes that start "
+        "the new pod first have their own rate limits, but a limit that you make stricter here binds them too.",
     )
     victims_per_node: int = Field(
         default=1,  # the next pod is chosen on fresh samples
@@ -278,8 +275,8 @@ class Eviction(Section):
     )
     min_pod_age: Seconds = Field(
         default=300.0,  # early samples are not representative
-        description="How long a pod must be Ready before it may move. A node must also be Ready for this long "
-        "before a pod may move to it, and a new one for at most two minutes.",
+        description="How long a pod must be Ready before it may move. A destination must also be Ready for this long, "
+        "or for two minutes if it is new.",
     )
     misplaced_for: Seconds | None = Field(
         default=None,  # three minutes outlast the restart of a node's agent
@@ -289,8 +286,8 @@ class Eviction(Section):
     ready_for: Seconds = Field(
         default=DEFAULT_READY_FOR,
         description="How long the new pod must be Ready before its workload loses another pod. A surge's old pod "
-        "waits as long, but only 5 s if it has a readiness probe, `minReadyReplicas` other replicas serve, and no "
-        "earlier replacement failed. A value above `30s` turns that short wait off.",
+        "waits as long. Unless you raise this, it waits only 5 s if it has a readiness probe and `minReadyReplicas` "
+        "other replicas serve.",
     )
     consecutive: int = Field(
         default=3,  # one outlier evicts nothing
@@ -347,13 +344,11 @@ class Eviction(Section):
     )
     max_failed_workloads: Count = Field(
         default=1,  # two failures suggest a shared cause
-        description="If new pods fail to start in more workloads than this, evictions stop until pods start again. "
-        "They stop in that namespace, or everywhere if several are affected.",
+        description="If new pods fail to start in more workloads than this, evictions stop (`pods-not-starting`).",
     )
     evict_pods_with_claims: Flag = Field(
         default=True,  # destinations are checked for zones and attach limits
-        description="Lets pods with a PersistentVolumeClaim (PVC) move. A pod whose volume is bound to its node never "
-        "moves.",
+        description="Lets pods with a PersistentVolumeClaim (PVC) move, unless the volume is bound to its node.",
     )
     protected_storage_classes: tuple[str, ...] = Field(
         default=(), description="Pods with a PVC of these StorageClasses never move."
@@ -371,8 +366,8 @@ class Eviction(Section):
     )
     only_safe_moves: Flag = Field(
         default=False,  # the paper and kubernetes-sigs/descheduler evict outright
-        description="Moves a pod only if that is known to be safe. A Ready pod leaves only by a surge. A pod without a "
-        "Service counts as a worker. A pod stays if its version could change, or if clients reach it through its node.",
+        description="Turns on the safety checks `evicts-first`, `floating-tag`, `other-version` and `node-traffic`. A "
+        "pod without a Service then counts as a worker, and a single worker gets no second copy.",
     )
     move_cost: MoveCost = Field(default=MoveCost(), description="Which pods Bayplan prefers to move.")
     stateful_sets_for_load: Literal["always", "opt-in"] = Field(
@@ -411,8 +406,7 @@ class Eviction(Section):
         default=5000,  # about 10 MB in etcd, or three days at the default limits
         ge=1,
         strict=True,
-        description="Evictions stop when this many EvictionRecords exist. Bayplan deletes no record that a rate limit "
-        "or cool-down still needs.",
+        description="Evictions stop while this many EvictionRecords are needed for rate limits and cool-downs.",
     )
 
     @property
@@ -452,8 +446,7 @@ class Steering(Section):
 
     by: Literal["extender", "webhook"] = Field(
         default="extender",
-        description="Which component does it. The chart sets this from your layout. The webhook filters no nodes, "
-        "and reserves no capacity for plans.",
+        description="Which component does it. The webhook filters no nodes, and reserves no capacity for plans.",
     )
     gates: Flag = Field(
         default=False,  # a gated pod waits for Bayplan

@@ -225,8 +225,8 @@ class ConsolidationSettings(Section):
     max_daemon_share: Share | None = Field(
         default=None,
         description="A node stays if its DaemonSet and static pods request more than this share. If it is not set, "
-        "50% with Cluster Autoscaler, which would not remove such a node. Set it if that has another threshold or "
-        "is managed by your cloud, and to `100%` if it has `--ignore-daemonsets-utilization`.",
+        "50% where Bayplan sees Cluster Autoscaler. Match that autoscaler's threshold, or write `100%` if it has "
+        "`--ignore-daemonsets-utilization`.",
     )
     pack: Flag = Field(
         default=False,
@@ -316,17 +316,16 @@ class Plan(Section):
     time_limit: Seconds = Field(
         default=10.0,  # enough to solve most small clusters optimally, and large ones well
         gt=0,
-        description="How long the solver may work on one plan. For up to three Pending pods, it usually stops sooner.",
+        description="How long the solver may work on one plan.",
     )
     solver: Literal["bayplan", "released", "repaired", "command"] = Field(
         default="bayplan",
         description="`released` and `repaired` are the paper's algorithm, for comparisons. `command` runs your own "
-        "solver. Bayplan checks every answer.",
+        "solver.",
     )
     command: tuple[str, ...] = Field(
         default=(),
-        description="Your own solver and its arguments. It reads a problem as JSON from standard input, and writes "
-        "answers to standard output.",
+        description="Your own solver and its arguments.",
         examples=[["/usr/local/bin/my-solver", "--fast"]],
     )
     order: Literal["placement-first", "frozen"] = Field(
@@ -362,8 +361,8 @@ class Plan(Section):
     )
     wait_for_jobs: Seconds = Field(
         default=900.0,  # time to save a checkpoint and to restart
-        description="How long a plan may wait for a Job's pod to end and be replaced. Only Jobs with the annotation "
-        "`bayplan.dev/checkpoints` move. With `0s`, none does.",
+        description="How long a plan may wait for the pod of a Job with checkpoints to be replaced. With `0s`, no Job "
+        "moves.",
     )
     wait_for_autoscaler: Seconds = Field(
         default=600.0,  # time for a node to join
@@ -373,7 +372,7 @@ class Plan(Section):
     hold: Literal["reservations", "all"] = Field(
         default="reservations",
         description="While a plan runs, other Pending pods may use unreserved capacity (`reservations`), or must all "
-        "wait (`all`). This has nothing to do with an EvictionHold.",
+        "wait (`all`).",
     )
     max_held: Count = Field(
         default=50,  # each costs a filter call whenever any pod is bound
@@ -396,14 +395,12 @@ class Plan(Section):
     )
     keeper: Flag = Field(
         default=False,  # an older kube-scheduler may leave a rejected pod waiting for five more minutes
-        description="Reserves the node with a pause pod while a plan frees it for a pod that no extender sees. "
-        "Bayplan then needs permission to create Jobs.",
+        description="Reserves the node with a pause pod while a plan frees it for a pod that no extender sees.",
     )
     keep_room: tuple[KeepRoom, ...] = Field(
         default=(),
-        description="Pod sizes for which Bayplan keeps capacity free, the most important first. Entries do not "
-        "share capacity. The extender keeps smaller pods of the namespaces in `enforce` out of it. Plans free it "
-        "while the cluster is quiet, and need no `trigger`.",
+        description="Pod sizes for which Bayplan keeps capacity free, the most important first. Entries do not share "
+        "capacity. The extender keeps smaller pods out of it. Plans free it, and need no `trigger`.",
     )
     room: RoomLimits = Field(default_factory=RoomLimits, description="Limits on the moves for `keepRoom`.")
     consolidation: ConsolidationSettings = Field(

@@ -50,11 +50,9 @@ class Policy(Section):
     """All settings of Bayplan."""
 
     api_version: Literal["bayplan.dev/v1alpha1"] = Field(
-        description="The version of this format. You need it only without `preset`.", examples=["bayplan.dev/v1alpha1"]
+        description="Needed only without `preset`.", examples=["bayplan.dev/v1alpha1"]
     )
-    kind: Literal["Policy"] = Field(
-        description="The kind of document. You need it only without `preset`.", examples=["Policy"]
-    )
+    kind: Literal["Policy"] = Field(description="Needed only without `preset`.", examples=["Policy"])
     enforce: tuple[NamespaceOrAll, ...] = Field(
         default=(),
         description="The namespaces in which Bayplan places and moves pods. It only observes the others. `[]` is a "
@@ -65,8 +63,7 @@ class Policy(Section):
     signals: Signals = Field(default_factory=Signals, description="Where metrics come from and how they are scored.")
     slos: tuple[Slo, ...] = Field(
         default=(),
-        description="Objectives that you measure with your own PromQL query. A pod moves if it keeps missing one on a "
-        "busy node.",
+        description="The objectives. A pod moves if it keeps missing one on a busy node.",
     )
     objectives: Objectives = Field(default_factory=Objectives, description="Latency objectives in one line each.")
     buoyancy: Buoyancy = Field(

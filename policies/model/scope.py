@@ -148,8 +148,8 @@ class Scope(Section):
     pod_selector: Selector = Field(default_factory=Selector, description="Only pods with these labels are in scope.")
     scheduler_names: tuple[SchedulerName, ...] = Field(
         default=("bayplan-scheduler",),
-        description="The values of `spec.schedulerName` that are in scope. The chart sets this to suit your layout. "
-        "While Bayplan observes, it also reports on other schedulers' pods.",
+        description="The values of `spec.schedulerName` that are in scope. While Bayplan observes, it also reports on "
+        "other schedulers' pods.",
         min_length=1,
     )
     enrolment: bool = Field(
@@ -159,8 +159,7 @@ class Scope(Section):
     )
     exclude_nodes: tuple[Selector, ...] = Field(
         default=(),
-        description="Bayplan ignores nodes that match any of these selectors, such as a node pool. It moves no pod "
-        "from or to them, and does not score or count them.",
+        description="Bayplan ignores nodes that match any of these selectors, and moves no pod from or to them.",
         examples=[[{"matchLabels": {"pool": "appliances"}}]],
     )
 

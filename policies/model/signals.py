@@ -41,21 +41,21 @@ class BasicAuth(Section):
     )
     # Policies are logged, so they never contain secrets.
     password_file: FilePath = Field(
-        description="With it, a file that holds only the password. Bayplan reloads the file when it changes.",
+        description="With it, a file that holds only the password.",
         examples=["/etc/bayplan/password"],
     )
 
 
 class Prometheus(Section):
-    """How Bayplan reaches Prometheus, or a compatible server such as Thanos, Mimir or VictoriaMetrics."""
+    """How Bayplan reaches Prometheus, or a compatible server such as Thanos. It reloads credentials when they change."""
 
     url: Url = Field(
         default="http://prometheus.monitoring:9090", description="The http or https URL. `host:port` means http."
     )
     selector: Matchers | None = Field(
         default=None,
-        description="Selects this cluster's series if the server holds several clusters, such as "
-        '`cluster="prod-eu"`. Without it, pods and nodes of the same name in other clusters count too.',
+        description='Selects this cluster\'s series if the server holds several clusters, such as `cluster="prod-eu"`. '
+        "Bayplan stops moving pods if it finds a name in several clusters.",
         examples=['cluster="prod-eu"'],
     )
     timeout: Seconds = Field(
@@ -63,9 +63,7 @@ class Prometheus(Section):
         gt=0,
         description="The time for one query, with connecting and retries.",
     )
-    bearer_token_file: FilePath | None = Field(
-        default=None, description="A file with a bearer token. Bayplan reloads it when it changes."
-    )
+    bearer_token_file: FilePath | None = Field(default=None, description="A file with a bearer token.")
     ca_file: FilePath | None = Field(
         default=None, description="A PEM file with the CA certificates to trust, instead of the system's."
     )
@@ -125,7 +123,7 @@ class Prometheus(Section):
 
 
 class ResourceSignal(Section):
-    """How one resource is measured. You rarely need to change this, except for other exporters.
+    """How one resource is measured. Change this only for other exporters.
 
     Bayplan turns a raw value into a load by `max(0, (raw - zero) / (full - zero))`: 0 is idle, and 1 is saturated.
     """
@@ -232,9 +230,8 @@ class Signals(Section):
 
     source: Literal["prometheus", "kubelet", "metrics-server", "none"] = Field(
         default="prometheus",
-        description="Where load comes from. Prometheus and the kubelets give usage and pressure; metrics-server gives "
-        "only usage. Changing it replaces the preset's `resources` with suitable ones. Latencies always come from "
-        "Prometheus.",
+        description="Where load comes from. Changing it replaces the preset's `resources` with suitable ones. "
+        "Latencies always come from Prometheus.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
     kubelet: Kubelet = Field(default=Kubelet(), description="How to reach the kubelets.")
@@ -247,9 +244,8 @@ class Signals(Section):
     calm_step: Seconds = Field(
         default=60.0,
         le=120,
-        description="How often Bayplan queries nodes that are far from every threshold, workload usage, and "
-        "objectives that are met; at most `2m`. It still notices rising pressure or memory within one `step`. Above "
-        "`0s`, it also retries blocked moves and plans less and less often.",
+        description="How often Bayplan queries what is far from every threshold, such as calm nodes; at most `2m`. "
+        "Above `0s`, it also retries blocked moves and plans less and less often.",
         examples=["1m"],
     )
     stale_after: Seconds = Field(

@@ -8,6 +8,7 @@ import yaml
 
 from manual import policy as policy_page
 from manual.policy.settings_list import _LINKED
+from manual.reasons import name_lists
 from policies.model.fields import Section
 from policies.model.loading import fields_by_yaml_key, load, load_preset, policy_to_dict, section_at
 from policies.model.rules.base import RuleSettings
@@ -74,6 +75,9 @@ def test_every_setting_of_the_preset_shows_the_presets_value(subtests):
                 assert (shown == "set") == (value not in (None, ""))
             elif shown == "see below":
                 assert with_preset(as_patch(LONG_VALUES[".".join(path)])) == PRESET
+            elif shown == "[a list](reasons.md#scratch-volumes-emptydir)":
+                listed = set(re.findall("`(.*?)`", "".join(name_lists.sections())))
+                assert {text for entry in value for text in (*entry.paths, *entry.names)} <= listed
             else:
                 written.append((path, shown.strip("`")))
 
@@ -108,12 +112,14 @@ def test_every_field_of_an_entry_has_a_row():
 
 
 @pytest.mark.parametrize("name", RULE_TYPES)
-def test_every_rule_has_a_heading_an_example_and_its_own_settings(name):
+def test_every_rule_has_a_heading_and_its_own_settings(name):
     section = PAGE.partition(f"\n### Rule {name}\n")[2].partition("\n#")[0]
     runs = name in PRESET.rules or RULE_TYPES[name].built_in
 
-    assert ("**On in" if runs else "**Off in") in section
-    assert name in yaml.safe_load(re.search(r"```yaml\n(.*?)```", section, re.DOTALL)[1])["policy"]["rules"]
+    assert ("**On" if runs else "**Off") in section
+    assert ("needs metrics" in section) == RULE_TYPES[name].needs_steering
+    for example in re.findall(r"```yaml\n(.*?)```", section, re.DOTALL):
+        assert name in yaml.safe_load(example)["policy"]["rules"]
     assert keys_below(f"rules.{name}") | COMMON_KEYS == set(fields_by_yaml_key(RULE_TYPES[name]))
 
 

@@ -14,7 +14,6 @@ DEFAULT_PRICE: Final = 0.02
 class ExpectedOverloadRule(RuleSettings):
     """Moves a pod off an overloaded node.
 
-    It picks the pod and the new node that lower the risk of overload most, judged by the pods' usage over the last day.
     For CPU and memory, it takes over from the rule `buoyancy`.
     """
 

@@ -13,8 +13,8 @@ from policies.values.evictions import Urgency
 class ObjectivesRule(RuleSettings):
     """Moves a pod that keeps missing its latency objective, or a noisy neighbour.
 
-    Bayplan learns how much CPU usage of a node each service tolerates. While this rule is on, the extender uses that
-    too. The rule takes over from `soft-slo`, except on nodes that are short of another resource, such as IO.
+    While it is on, the extender also avoids nodes that are too busy for a service. The rule takes over from `soft-slo`,
+    except on nodes that are short of another resource, such as IO.
     """
 
     needs_steering: ClassVar[bool] = True

@@ -110,8 +110,7 @@ class DuplicatesRule(RuleSettings):
 class EvenOutRule(RuleSettings):
     """Spreads a Deployment whose pods are piled up on a few nodes or in one zone.
 
-    That often happens after a node was drained or down. The rule moves several pods at once, and always starts the new
-    pods first.
+    The rule moves several pods at once, and always starts the new pods first.
     """
 
     needs_destination: ClassVar[bool] = True

@@ -41,8 +41,7 @@ State = Literal[
 class TooManyRestarts(RuleSettings):
     """Replaces a pod whose containers have restarted too often.
 
-    `bayplan assess` calls a pod stuck after 5 restarts. This rule waits for `threshold`, and 100 restarts take about
-    eight hours.
+    100 restarts take about eight hours.
     """
 
     type: Literal["tooManyRestarts"] = "tooManyRestarts"

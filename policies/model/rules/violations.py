@@ -74,8 +74,7 @@ class NamedCondition(Section):
 class NodeConditionsRule(RuleSettings):
     """Moves the pods off a node with a condition, such as one from Node Problem Detector.
 
-    kube-scheduler ignores conditions, so the new pod could come back. The rule therefore usually needs the extender or
-    the webhook.
+    kube-scheduler ignores conditions, so the rule usually needs the extender or the webhook.
     """
 
     type: Literal["nodeConditions"] = "nodeConditions"

@@ -18,7 +18,6 @@ _FOLDER: Final = Path(__file__).parent
 def render() -> str:
     """Return the page."""
     introduction = Template(_read("introduction.md")).substitute(
-        common=", ".join(f"[`{path}`](#{_anchor(path)})" for path in tables.COMMON_FIELDS),
         placeholders="\n".join(f"* `${name}` is {meaning}" for name, meaning in PLACEHOLDERS.items()),
     )
     title = heading("Policy and rules", "policies/model and tools/manual/policy")
@@ -27,10 +26,6 @@ def render() -> str:
 
 def _read(name: str) -> str:
     return (_FOLDER / name).read_text(encoding="utf-8")
-
-
-def _anchor(path: str) -> str:
-    return "top-level-settings" if path == "enforce" else path.partition(".")[0]
 
 
 def _rule_examples() -> dict[str, str]:

@@ -19,29 +19,6 @@ from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.schema import default_text, json_schema
 
-# What the guides and the remedies of `assess` and `doctor` ask for most, in the order of need.
-COMMON_FIELDS: Final = (
-    "enforce",
-    "scope.namespaces.exclude",
-    "scope.schedulerNames",
-    "signals.source",
-    "signals.prometheus.url",
-    "rules",
-    "objectives.latency",
-    "buoyancy.filterBelow",
-    "buoyancy.descheduleBelow",
-    "buoyancy.descheduleAfter",
-    "eviction.limits",
-    "eviction.protectedNamespaces",
-    "eviction.minReadyReplicas",
-    "eviction.surge.enabled",
-    "eviction.likeRollingUpdate",
-    "eviction.discardEmptyDirs.matching",
-    "drains.enabled",
-    "drains.enforce",
-    "plan.trigger",
-    "plan.consolidation.mode",
-)
 # The sections that have a table of their own within that of their parent, and the headings of these tables.
 _SUBSECTIONS: Final = {
     "signals.prometheus": "Prometheus URL and authentication",
@@ -50,6 +27,8 @@ _SUBSECTIONS: Final = {
     "plan.consolidation": "Consolidation",
     "plan.eviction": "Rate limits and safety checks of plans",
 }
+# The settings whose value another page lists.
+_LISTED_ELSEWHERE: Final = {"eviction.discardEmptyDirs.matching": "[a list](reasons.md#scratch-volumes-emptydir)"}
 _HEADINGS: Final = ("setting", "value", "meaning")
 
 
@@ -73,7 +52,7 @@ def render() -> str:
 
 
 def render_rules(examples: Mapping[str, str]) -> str:
-    """Return the settings that all rules share, and a heading for each rule, with its example from `examples`."""
+    """Return the settings that all rules share, and a heading for each rule, with its example if it has one."""
     definitions = json_schema()["$defs"]
     listed = _preset_values()["rules"]
     common = definitions[RuleSettings.__name__]
@@ -89,9 +68,8 @@ def render_rules(examples: Mapping[str, str]) -> str:
         own = {key: field for key, field in section["properties"].items() if key not in {*shared, "type"}}
         built_in = _dump(rule.model_construct())
         values = Values(chosen=listed.get(name, built_in), built_in=built_in)
-        state = f"**{'On' if name in running else 'Off'} in `{DEFAULT_PRESET}`.**"
-        needs = " It needs metrics, and the extender or the webhook." if rule.needs_steering else ""
-        blocks += [f"### Rule {name}", f"{state} {' '.join(section['description'].split())}{needs}"]
+        state = f"**{'On' if name in running else 'Off'}{', needs metrics' if rule.needs_steering else ''}.**"
+        blocks += [f"### Rule {name}", f"{state} {' '.join(section['description'].split())}"]
         blocks.append(examples.get(name, ""))
         blocks += _table(list_settings(f"rules.{name}", section | {"properties": own}, values, definitions))
     return page(blocks)
@@ -136,7 +114,7 @@ def _table(settings: Iterable[Setting]) -> Iterator[str]:
     for setting in settings:
         name = f"`{setting.path}` ({type_text(setting.schema)})"
         rows.append((name, _value_cell(setting), setting.schema["description"]))
-        if _is_long(setting.value):
+        if _is_long(setting.value) and setting.path not in _LISTED_ELSEWHERE:
             long_values += _long_value(setting)
     if rows:
         yield table(_HEADINGS, rows)
@@ -152,9 +130,9 @@ def _value_cell(setting: Setting) -> str:
         return "required"
     if setting.by_name:
         return _values_by_name(setting)
-    if _is_long(setting.value):
+    value = _LISTED_ELSEWHERE.get(setting.path) or _value_text(setting.value, setting.schema)
+    if _is_long(setting.value) and setting.path not in _LISTED_ELSEWHERE:
         return "see below"
-    value = _value_text(setting.value, setting.schema)
     default = _value_text(setting.default, setting.schema)
     return value if value == default else f"{value} (built-in: {default})"
 
