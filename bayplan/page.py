@@ -99,8 +99,8 @@ def create_forwarding_app(forwarder: PageForwarder) -> Flask:
 def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool) -> None:
     """Open the web UI: nodes, workloads, decisions and plans, live and read-only.
 
-    The command forwards a port on 127.0.0.1 to Bayplan through the API server, until you press Ctrl-C. The chart's
-    value `page.enabled` must be on, as it is by default. Without the chart, run the extender with `--page`.
+    The command forwards a port on 127.0.0.1 to Bayplan through the API server, until you press Ctrl-C. It needs the
+    chart's value `page.enabled`.
     """
     forwarder = _connect(kubeconfig, namespace)
     try:

@@ -106,8 +106,7 @@ def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: floa
 def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> None:
     """Run the trace in FILE on a simulated cluster.
 
-    Prints resource usage, scheduling latency and pod deletions. A two-hour trace on 32 nodes takes a few seconds with
-    kube-scheduler alone, and a minute or two with Bayplan.
+    Prints resource usage, scheduling latency and pod deletions.
     """
     try:
         content = read_trace(file)

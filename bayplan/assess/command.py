@@ -145,8 +145,8 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
-    The answer says what you would gain in overload, cost and upgrades, and lists the findings. It ends with the layout
-    that suits the cluster, and the commands that install it.
+    The answer says what you would gain in overload, cost and upgrades. It ends with the commands that install a
+    suitable layout.
 
     Usage comes from Prometheus, or else from metrics-server. Without either, you see only requests. If Bayplan is
     already installed, the command uses its policy and its measurements.

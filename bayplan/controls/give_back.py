@@ -40,9 +40,8 @@ _MARK: Final = re.compile(r"([a-z0-9][-a-z0-9]*)/")
 def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: str | None = None) -> None:
     """Roll back unfinished moves, and remove Bayplan's taints and scheduling gates.
 
-    To start a new pod first, Bayplan detaches the old pod from its ReplicaSet. This command evicts each new pod, and
-    attaches the old pod again. A pod stays detached if a PDB or an annotation forbids that eviction. The command also
-    removes the taints and annotations of consolidation from all nodes. It covers every installation in the cluster.
+    The command evicts each move's new pod, and attaches the old pod to its ReplicaSet again. A pod stays detached if a
+    PDB or an annotation forbids that eviction. The command covers every installation in the cluster.
 
     Run `bayplan pause` first, so that Bayplan starts no new move. You need permission to list, get, patch and evict
     pods, and to list and patch nodes. The command exits with 1 if a pod is still detached or gated, or a node is still

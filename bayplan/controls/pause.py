@@ -52,8 +52,7 @@ class _NoInstallation(click.ClickException):
 @click.option(
     "--reason",
     default="",
-    help="Reason for the pause, which `explain` and `doctor` show. It is stored in the Lease's annotation "
-    "`bayplan.dev/pause-reason`.",
+    help="Reason for the pause, which `explain` and `doctor` show.",
 )
 @_wait_option
 @kubeconfig_option
@@ -64,8 +63,7 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
     Bayplan rolls back its unfinished moves, and removes its taints from nodes. Scheduling goes on. Node drains go on
     too, but Bayplan no longer delays their evictions.
 
-    The pause is the Lease `bayplan-pause`, which Bayplan checks before every eviction. You need `create` on Leases in
-    Bayplan's namespace, and `delete` to resume. An existing pause stays as it is.
+    The pause is the Lease `bayplan-pause`, so you need permission to create Leases in Bayplan's namespace.
 
     If Bayplan is not in `--namespace`, the command pauses the cluster's only installation. It exits with 2 if there is
     none, or more than one.

@@ -210,9 +210,8 @@ def doctor(
 ) -> None:
     """Diagnose an installation and suggest fixes.
 
-    The command prints what is wrong, what still works, and how to fix it. It changes nothing. Run the same version of
-    `bayplan` as in the cluster, and fix the findings from the top. `-o wide` adds notes, the findings that only follow
-    from an outage, and how much Bayplan queries Prometheus.
+    The command changes nothing. Run the same version of `bayplan` as in the cluster, and fix the findings from the top.
+    `-o wide` adds notes and lesser findings.
 
     \b
     installation  missing or duplicate services, unsupported versions
@@ -232,8 +231,7 @@ def doctor(
     descheduler   runs that fail or are overdue
     drains        a webhook that evictions do not reach
 
-    The exit code is 9 if there is an error, 10 if a check could not run, and 5 if the cluster is unreachable. Warnings
-    leave it at 0. A check that cannot run usually lacks one of your permissions.
+    The exit code is 9 if there is an error. It is 10 if a check could not run, usually for lack of a permission.
     """  # noqa: D301  # \b keeps click from rewrapping
     url = None if prometheus_url is None else checked_prometheus_url(prometheus_url)
     with cluster_connection(kubeconfig) as api:

@@ -109,8 +109,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
 
     `-o wide` adds the numbers behind the answer. Unlike in kubectl, `-n` is Bayplan's namespace, not the pod's.
 
-    The command only reads, with your credentials. If you have permissions in only one namespace, `pod` and `workload`
-    still tell you what happened there.
+    If you have permissions in only one namespace, `pod` and `workload` still tell you what happened there.
     """  # noqa: D301  # \b keeps click from rewrapping
     parts = name.split("/")
     if len(parts) != _FORMS[subject].count("/") + 1 or not all(map(_NAME.fullmatch, parts)):

@@ -54,8 +54,7 @@ from sources.snapshots.snapshot import Snapshot
 solver_option: Final = click.option(
     "--solver",
     type=click.Choice(("bayplan", "released", "repaired", "command"), case_sensitive=False),
-    help="Solver to use. `released` and `repaired` are reference algorithms for comparison, and `command` runs the "
-    "program in `plan.command`. Default: the policy's `plan.solver`.",
+    help="Solver to use. Default: the policy's `plan.solver`.",
 )
 
 
@@ -104,8 +103,8 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
 @click.option(
     "--order",
     type=click.Choice(["placement-first", "frozen"], case_sensitive=False),
-    help="`placement-first` places as many pods as possible. `frozen` never moves a pod to make room for one "
-    "of lower priority. Default: the policy's `plan.order`.",
+    help="Whether a pod may move for one of lower priority (`placement-first`) or not. Default: the policy's "
+    "`plan.order`.",
 )
 @click.option(
     "--price",
@@ -148,12 +147,8 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
 ) -> None:
     """Compute and print a plan for SNAPSHOT or the live cluster (dry run).
 
-    The plan shows which pods would move so that Pending pods fit, each with a reason. If pods stay Pending, the answer
-    names the setting that prevents a plan. If the policy has `plan.keepRoom`, you also see a plan that frees that
-    capacity. `-o wide` adds the solver's figures, and the result at other values of `--price`.
-
-    With `--consolidate`, the command prints the nodes that could go, the moves that empty them, and why the other nodes
-    stay.
+    The plan shows which pods would move so that Pending pods fit, or to free the capacity of `plan.keepRoom`. `-o wide`
+    adds the solver's figures, and the result at other values of `--price`.
 
     The command needs the extra `optimiser`.
     """
@@ -293,7 +288,7 @@ def replay(problem: Path, *, policy: Path | None, solver: str | None) -> None:
 
     PROBLEM is a file from `bayplan descheduler run --failed-solves`. The descheduler's log names it, and its Deployment
     keeps it in /dev/shm/failed-solves until the pod is deleted. The command also validates the solution that was
-    rejected. It needs no cluster.
+    rejected.
     """
     try:
         saved = protocol.decode_rejected(read_input(problem))

@@ -85,12 +85,11 @@ def check(  # noqa: PLR0913  # one for each option
 ) -> None:
     """Validate a policy, and show what it lets Bayplan do and how it differs from its preset.
 
-    FILE may be the name of a preset. Each error and warning has its line and the path of its setting. The command exits
-    with 3 if the policy is invalid, and with 0 if it only has warnings.
+    FILE may be the name of a preset. The command exits with 3 if the policy is invalid, and with 0 if it only has
+    warnings.
 
-    `--live` also runs every query, and shows how many nodes and pods have fresh values. That works before Bayplan is
-    installed. Without FILE, it checks the installed policy. It exits with 7 if no metric can be read, and with 8 if
-    some are unusable.
+    `--live` also works before Bayplan is installed. Without FILE, it checks the installed policy. It exits with 7 if no
+    metric can be read, and with 8 if some are unusable.
     """
     installed = live and file is None and preset_name is None
     if (file is None) == (preset_name is None) and not installed:
@@ -177,7 +176,7 @@ def import_(file: Path, interval: float | None, pick: int | None) -> None:
 
     FILE is a DeschedulerPolicy, a ConfigMap with one, or the values of that chart, also in a HelmRelease. `-` is
     standard input. The command prints a policy that only observes, and says on standard error what becomes of each
-    setting. It exits with 3 if it cannot understand FILE.
+    setting.
     """
     from bayplan.policy.import_command import import_policy  # noqa: PLC0415  # the other commands do not need it
 
@@ -194,10 +193,7 @@ def schema() -> None:
 @click.argument("name", required=False)
 @click.option("--describe", is_flag=True, help="Say what each preset, or the preset NAME, is for.")
 def preset(name: str | None, *, describe: bool = False) -> None:
-    """Print the preset NAME, or list all presets.
-
-    On a terminal, the list says what each preset is for. In a pipe, it has only the names.
-    """
+    """Print the preset NAME, or list all presets."""
     if name is not None:
         _require_preset(name)
     if describe or (name is None and sys.stdout.isatty()):

@@ -54,7 +54,7 @@ def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace:
     """Show what Bayplan has gained and what that cost, in total and by namespace.
 
     For namespaces that Bayplan only observes, the report says what it would have done. The figures are daily totals,
-    which the cluster keeps for 90 days. The command exits with 5 if the cluster is unreachable or has no totals.
+    which the cluster keeps for 90 days.
     """
     refuse_overwriting(html, inputs=(kubeconfig,))
     with cluster_connection(kubeconfig) as api:

@@ -92,9 +92,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Run the descheduler, which moves pods as the policy says.
 
-    It moves pods off overloaded nodes, keeps latency objectives, fixes broken placement, makes room for Pending pods,
-    and starts the new pods for node drains. It runs until SIGTERM or SIGINT, finishes its current work, and exits
-    within 20 s.
+    On SIGTERM or SIGINT, it finishes its current work, and exits within 20 s.
 
     With `--once`, it runs one cycle, as in a CronJob. An enforcing run exits with 4 if another process is the leader,
     and with 5 if Bayplan's CRDs are missing. An observing run works in both cases: without the lead it writes only

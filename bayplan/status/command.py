@@ -30,8 +30,7 @@ def status(*, kubeconfig: Path | None, namespace: str, output: str) -> None:
     With `-o wide`, you also see how much of each rate limit is used, which features may act in which namespaces, and
     Bayplan's permissions. To check those permissions, you need `create` on `subjectaccessreviews`.
 
-    The command only reads, and lists what your credentials may not read. It exits with 0 in every state, and with 5 if
-    the cluster is unreachable or Bayplan is not installed.
+    The command exits with 0 in every state of Bayplan.
     """
     # Failed queries are part of the answer; without a handler they would also go to standard error.
     logging.getLogger("sources.signals").addHandler(logging.NullHandler())

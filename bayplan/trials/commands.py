@@ -76,7 +76,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     """Try a policy on a simulated cluster.
 
     SCENARIO is a YAML file, or the name of a built-in scenario. Leave it out to list those. The command compares the
-    result with kube-scheduler alone, or with the policy in `--compare`. It needs no cluster.
+    result with kube-scheduler alone, or with the policy in `--compare`.
     """
     if scenario is None:
         if policy or compare or html or print_only:
@@ -144,8 +144,7 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
     """Replay a recording to see what a policy would have done.
 
     FILE comes from `bayplan record`, `bayplan snapshot save` or kubectl. Bayplan runs on a simulated copy of the
-    cluster, and does not contact the real one. The command exits with 8 if a policy needs a query that was not
-    recorded.
+    cluster, and does not contact the real one.
     """
     refuse_overwriting(html, inputs=(file, policy, compare))
     policies = [_named_policy(path, enforce=enforce) for path in (policy, compare) if path is not None]

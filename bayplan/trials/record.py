@@ -82,10 +82,10 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Record the cluster and its metrics to FILE for `bayplan replay`.
 
-    The command saves the present state and the past hour of metrics. With `--watch`, it records changes as they happen.
-    If you pass `--policy`, Bayplan need not be installed.
+    The command saves the present state and the past hour of metrics. If you pass `--policy`, Bayplan need not be
+    installed.
 
-    Nothing in the cluster changes. The file contains no Secrets, environment variables or messages of Events.
+    The file contains no Secrets, environment variables or messages of Events.
     """
     past = past or (0.0 if watch else _DEFAULT_PAST)
     if past + (watch or 0.0) > MAX_DURATION:

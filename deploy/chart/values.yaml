@@ -14,9 +14,9 @@
 preset: ""
 
 # The namespaces in which Bayplan places and moves pods, such as `[shop, search]`. It only observes the others, and its
-# permissions follow this list. `[]` is a dry run, and `["*"]` means all but the protected namespaces.
-# Quote `*`, and a name that looks like a number or a boolean: `["007", "no"]`. Your list, even `[]`, overrides one
-# in `policy` or `policyText`. If you leave this unset, that one applies; if there is none, the list is `[]`.
+# permissions follow this list. `[]` is a dry run, and `["*"]` means all but the protected namespaces. Quote `*`, and a
+# name that looks like a number or a boolean: `["007", "no"]`. If you leave this unset, the list in `policy` or
+# `policyText` applies, or else `[]`.
 enforce: null
 
 # Which parts are installed. With `webhook`, a mutating webhook sends moved pods to their nodes; that suits managed
@@ -29,9 +29,8 @@ layout: webhook
 # falsify its load. Latencies still come from Prometheus.
 kubelets: ""
 
-# Your changes to the settings of the preset. Maps are merged, and a list replaces the preset's unless you
-# write it as `{add: [...]}`. Switch things off with `off`, not `null`. Bayplan's permissions follow the result, so
-# change the policy here and not in its ConfigMap. For example, it may patch pods only if `eviction.surge` or drains are on.
+# Your changes to the settings of the preset. Maps are merged, and a list replaces the preset's unless you write it as
+# `{add: [...]}`. Bayplan's permissions follow the result, so change the policy here and not in its ConfigMap.
 policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
 #  rules: {tooManyRestarts: off}
@@ -107,9 +106,8 @@ scheduler:
   resources: {}
 
 enrolment:
-  # In the layout `base`, assigns new pods in the namespaces of `enforce` to the second scheduler. Unset, it follows
-  # the policy's `scope.enrolment`, which `recommended-v2` turns on. Before Kubernetes 1.36, pods must name
-  # `bayplan-scheduler` themselves.
+  # In the layout `base`, assigns new pods in the namespaces of `enforce` to the second scheduler. Unset, it follows the
+  # policy's `scope.enrolment`. Before Kubernetes 1.36, pods must name `bayplan-scheduler` themselves.
   enabled: null
 
 ## Permission to empty nodes
@@ -123,7 +121,7 @@ consolidation:
 
 drains:
   # Installs the webhook that delays the evictions of a node drain until the new pods are Ready. Unset, it follows the
-  # policy's `drains.enabled`, which `recommended-v2` turns on. Its deadlines are under `policy.drains`.
+  # policy's `drains.enabled`, so it is on by default.
   enabled: null
   # Further namespaces in which Bayplan helps with drains only. It gets the permission to evict there.
   # `["*", kube-system]` covers all that are not protected, and CoreDNS.

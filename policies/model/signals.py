@@ -47,7 +47,7 @@ class BasicAuth(Section):
 
 
 class Prometheus(Section):
-    """How Bayplan reaches Prometheus, or a compatible server such as Thanos. It reloads credentials when they change."""
+    """How Bayplan reaches Prometheus, or a compatible server such as Thanos. It reloads changed credentials."""
 
     url: Url = Field(
         default="http://prometheus.monitoring:9090", description="The http or https URL. `host:port` means http."

@@ -41,9 +41,9 @@ class StayReason(StrEnum):
     What to do: Run Cluster Autoscaler with `--ignore-daemonsets-utilization`.
     """
     PINNED = "pinned"
-    """A pod on the node may not move, or fits on no other node. If the message says "for now", this passes by itself.
+    """A pod on the node may not move, or fits on no other node.
 
-    What to do: If not, look up the safety check that it names.
+    What to do: Unless the message says "for now", look up the safety check that it names.
     """
     LOCAL_DATA = "local-data"
     """The node's disk holds a volume that a workload needs, even if no pod runs there now.

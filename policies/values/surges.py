@@ -7,7 +7,7 @@ from typing import Final
 TEMPLATE_HASH: Final = "pod-template-hash"
 DETACHED: Final = "bayplan.dev/detached"
 """The end of a detached pod's label `pod-template-hash.bayplan.dev/detached`, which keeps its template hash. For a
-Rollout, that label begins with `rollouts-`. An earlier release may have left a pod with this short label.
+Rollout, that label begins with `rollouts-`.
 """
 DELETION_COST: Final = "controller.kubernetes.io/pod-deletion-cost"
 LOWEST_COST: Final = -(2**31)

@@ -1,4 +1,4 @@
-"""Renders docs/reference/metrics.md: metrics, alerts, probes, Events, custom resources, annotations and labels."""
+"""Renders docs/reference/metrics.md: metrics, alerts, Events, custom resources, annotations and labels."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -34,25 +34,8 @@ Metrics with the label `node` cover the 100 busiest nodes. An unknown value has 
 _ALERTS: Final = """\
 ## Alerts
 
-To install these alerts as a PrometheusRule, add this to `values.yaml`:
-
-```yaml
-monitoring:
-  prometheusRule: {enabled: true}
-```
-"""
-_PROBES: Final = """\
-## Liveness and readiness probes
-
-Each service serves `/healthz` and `/readyz` beside `/metrics`. A CronJob run serves none of them.
-
-`/healthz` answers 503 only while a background task keeps crashing, or a call to the extender has hung for 5 s. \
-The kubelet then restarts the container. \
-An outage of Prometheus or the API server restarts no pod.
-
-`/readyz` answers 503 until the service has read the cluster, and its body says what is missing. \
-The extender also needs a freshly renewed Lease, and a webhook needs a valid certificate. \
-Missing metrics do not make a pod unready. [Formats](formats.md#http-routes-and-health-checks) has the ports.
+The chart's value `monitoring.prometheusRule.enabled` installs these alerts. Whichever fires, \
+run `bayplan doctor` first.
 """
 _EVENTS: Final = """\
 ## Events
@@ -76,7 +59,6 @@ def render() -> str:
             *_metrics(),
             _ALERTS,
             as_list(described_alerts()),
-            _PROBES,
             _EVENTS,
             as_list(described_constants("descheduler/reporting/event_reasons.py")),
             *objects.sections(),
@@ -88,10 +70,14 @@ def render() -> str:
 def _metrics() -> Iterator[str]:
     yield "## Prometheus metrics"
     yield "The brackets give each metric's type, and then its labels."
+    listed: set[str] = set()
     for service, metrics in metrics_by_service().items():
         yield f"### Metrics of the {service}"
         yield _SERVICES[service]
-        yield "\n".join(map(_item, metrics))
+        yield "\n".join(_item(metric) for metric in metrics if metric.name not in listed)
+        if repeated := ", ".join(f"`{metric.name}`" for metric in metrics if metric.name in listed):
+            yield f"It also exports {repeated}."
+        listed |= {metric.name for metric in metrics}
 
 
 def _item(metric: ExportedMetric) -> str:

@@ -1,4 +1,4 @@
-"""Lists the annotations, labels and taints that the shipped code writes or reads."""
+"""Lists the annotations, labels and taints of Bayplan."""
 
 import re
 from collections.abc import Iterator
@@ -21,9 +21,8 @@ def keys_in_source() -> set[str]:
 
 
 def sections() -> Iterator[str]:
-    """Yield Bayplan's own keys with their docstrings, and then the names of other projects' keys."""
-    keys = keys_in_source()
-    own_keys = {key for key in keys if "bayplan" in key}
+    """Yield Bayplan's own keys with their docstrings."""
+    own_keys = {key for key in keys_in_source() if "bayplan" in key}
     described = [found for found in described_constants(*_SERVICES, containing="bayplan") if found.word in own_keys]
     if missing := own_keys - {*_OF_THE_CHART} - {key.word for key in described}:
         raise ValueError(f"these keys need a constant with a docstring: {sorted(missing)}")
@@ -36,6 +35,3 @@ def sections() -> Iterator[str]:
     yield as_list([key for key in described if not key.meaning.startswith(_SET_BY_USERS)])
     notes = ", ".join(f"`{key}`" for key in _OF_THE_CHART)
     yield f"The chart also keeps notes for its next upgrade on the ConfigMap `bayplan-policy`: {notes}."
-    yield "### Those of Kubernetes and other tools"
-    yield "Bayplan recognises the labels of [pod groups](reasons.md#pod-group), and these keys and names:"
-    yield ", ".join(f"`{key}`" for key in sorted(keys - own_keys))

@@ -23,7 +23,7 @@ This page lists the RBAC permissions of each ServiceAccount, and the admission p
 
 The brackets give the verbs, and whether they apply in the whole *cluster* or only in Bayplan's *own namespace*. \
 The chart grants less where your policy allows it. For example, with `scope.namespaces.include` it grants the \
-permissions to change pods only in those namespaces. "The preset" is `recommended-v2`.
+permissions to change pods only in those namespaces.
 
 To see what your installation may do in a namespace, run the command below. It does not show the admission policies.
 
@@ -50,7 +50,7 @@ Bayplan's namespace.
 _HOOKS: Final = """\
 When you uninstall Bayplan or turn a feature off, a Helm hook undoes what is under way. The hooks run as {accounts}. \
 Each gets only those of the permissions below that it needs, and admission policies that allow only undoing. \
-Helm deletes the account when its Job succeeds, so look for leftovers if the Job fails. \
+Helm 4 deletes the accounts afterwards, even if a Job fails. \
 `hooks.cleanUp: false` leaves the hooks out.
 """
 _ADMISSION: Final = """\
@@ -92,9 +92,11 @@ def _accounts() -> Iterator[str]:
     for account, by_condition in items.items():
         yield f"### `{account}`"
         yield _purpose(account)
+        first = next(iter(by_condition.values()))
         for condition, listed in by_condition.items():
             yield f"**{condition}**"
-            yield "\n".join(listed)
+            repeats = listed is not first and len(listed) > 1 and listed == first[: len(listed)]
+            yield f"Only the first {len(listed)} permissions of this account." if repeats else "\n".join(listed)
 
 
 def _purpose(account: str) -> str:

@@ -8,7 +8,7 @@ spec:
   groups:
   - name: bayplan
     rules:
-    # What to do: Run `bayplan doctor`, and check the scrape configuration.
+    # What to do: Check the scrape configuration.
     - alert: BayplanGone
       annotations: {summary: "No extender is being scraped, so most other Bayplan alerts cannot fire"}
       labels: {severity: warning}
@@ -29,7 +29,7 @@ spec:
       labels: {severity: warning}
       expr: histogram_quantile(0.99, sum by (le) (rate(bayplan_extender_request_seconds_bucket[10m]))) > 0.1
       for: 10m
-    # What to do: Run `bayplan doctor`, which names the missing metrics.
+    # What to do: Run `bayplan doctor`.
     - alert: BayplanSignalsMissing
       annotations: {summary: "Over 20% of nodes have no fresh metrics, so no pods move for load"}
       labels: {severity: warning}
@@ -46,7 +46,7 @@ spec:
       labels: {severity: warning}
       expr: count(count by (hash) (bayplan_extender_policy == 1)) > 1
       for: 15m
-    # What to do: Run `bayplan doctor`, and check the descheduler's pods.
+    # What to do: Check the descheduler's pods.
     - alert: BayplanNoCycle
       annotations: {summary: "The descheduler has not completed a cycle in 30 minutes"}
       labels: {severity: warning}
@@ -68,8 +68,8 @@ spec:
       expr: >-
         sum(increase(bayplan_descheduler_total{what="outcomes",result=~"Returned|TimedOut"}[6h]))
         > (sum(increase(bayplan_descheduler_total{what="outcomes",result="Moved"}[6h])) or vector(0))
-    # What to do: Run `bayplan status` to see what the move waits for. If no move is listed, find out why the API
-    # server did not answer an eviction. That eviction still counts against the rate limits.
+    # What to do: Run `bayplan status` to see what the move waits for. If no move is listed, find out why the API server
+    # did not answer an eviction.
     - alert: BayplanEvictionUnknown
       annotations: {summary: "A move or an eviction request has had no outcome for 30 minutes"}
       labels: {severity: warning}
@@ -98,20 +98,19 @@ spec:
       expr: >-
         increase(bayplan_descheduler_cycles_total{result="failed"}[15m]) > 0
         or (bayplan_descheduler_cycles_total{result="failed"} > 0 unless bayplan_descheduler_cycles_total{result="failed"} offset 15m)
-    # What to do: Run `bayplan doctor`, and read the webhook's log. This alert also fires for six hours after you turn
-    # drains off.
+    # What to do: Read the webhook's log. This alert also fires for six hours after you turn drains off.
     - alert: BayplanWebhookDown
       annotations: {summary: "No replica of the webhook is ready, so drains do not wait for replacements"}
       labels: {severity: warning}
       expr: count(last_over_time(bayplan_webhook_ready[6h])) unless count(bayplan_webhook_ready == 1)
       for: 10m
-    # What to do: Run `bayplan doctor`, and read the webhook's log or cert-manager's Events.
+    # What to do: Read the webhook's log or cert-manager's Events.
     - alert: BayplanWebhookCertificateExpires
       annotations: {summary: "The webhook's certificate was not renewed, and expires within 3 days"}
       labels: {severity: warning}
       expr: min(bayplan_webhook_certificate_expiry_timestamp_seconds) - time() < 3 * 86400
       for: 15m
-    # What to do: Run `bayplan doctor`, and read the webhook's log.
+    # What to do: Read the webhook's log.
     - alert: BayplanWebhookFailsOpen
       annotations: {summary: "The webhook let evictions pass because it could not read the cluster or write their holds"}
       labels: {severity: warning}

@@ -1,6 +1,6 @@
 # Cluster-wide, because a claim in any namespace takes devices.
 #
-# Installed with `plan.trigger`, as in the preset.
+# Installed by default, with `plan.trigger`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,6 +1,6 @@
 # The webhook keeps its own certificate in one Secret. With --tls-dir it needs none.
 #
-# Installed with `drains.enabled`, as in the preset, unless you set `drains.certManager`.
+# Installed by default, with `drains.enabled`, unless you set `drains.certManager`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

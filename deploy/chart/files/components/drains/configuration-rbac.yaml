@@ -1,6 +1,6 @@
 # The webhook writes to its own configuration. certificates-admission-policy.yaml says which fields.
 #
-# Installed with `drains.enabled`, as in the preset.
+# Installed by default, with `drains.enabled`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

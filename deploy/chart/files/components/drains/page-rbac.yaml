@@ -1,6 +1,6 @@
 # The extender's page shows the held evictions. In the layout base, the extender runs as bayplan-scheduler.
 #
-# Installed with `drains.enabled`, as in the preset.
+# Installed by default, with `drains.enabled`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,6 +1,6 @@
 # The webhook reads the cluster and notes evictions. The descheduler acts on the notes.
 #
-# Installed with `drains.enabled`, as in the preset.
+# Installed by default, with `drains.enabled`.
 #
 # This account runs the validating webhook that delays evictions during a drain. It can change no pod.
 apiVersion: v1

@@ -1,4 +1,4 @@
-# Installed with `page.enabled`, as in the preset.
+# Installed by default, with `page.enabled`.
 #
 # This Role is for the users of `bayplan page`, and is bound to nobody. Give it only to operators, because port
 # forwarding reaches every port in Bayplan's namespace.

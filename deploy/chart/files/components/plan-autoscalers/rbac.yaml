@@ -1,6 +1,6 @@
 # Whether an autoscaler runs, and whether a node is on its way.
 #
-# Installed with `plan.waitForAutoscaler`, as in the preset.
+# Installed by default, with `plan.waitForAutoscaler`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# Installed with `eviction.surge.enabled` or with drains, as in the preset.
+# Installed by default, with `eviction.surge.enabled` or with drains.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
