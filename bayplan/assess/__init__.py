@@ -4,7 +4,7 @@ It changes nothing in the cluster. Read `assessment.py` first: it runs the steps
 
 * `bayplan/gathering/` reads the input, and `fitting/` finds out what an installation has to fit.
 * `mobility.py` runs the safety checks on each pod, and `bayplan/mobility/` finds what would let a pod move.
-* From those results, `workloads.py` makes a row for each workload, and `proposals.py` the lines of a policy.
+* From those results, `workloads.py` makes a row for each workload.
 * `summary.py` and `wording.py` put the findings into words for `screen.py`, `report.py` and `export.py`.
 * `advice.py` writes the commands to run next, and `own_scheduler.py` the file for the cluster's kube-scheduler.
 

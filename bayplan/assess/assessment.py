@@ -14,7 +14,6 @@ from bayplan.assess.layout import Layout, LayoutChoice, choose_layout
 from bayplan.assess.mobility import Mobility, PodVerdicts
 from bayplan.assess.objectives import ServiceRow, list_services
 from bayplan.assess.pods import PodTrouble, find_misplaced, find_stuck, find_waiting
-from bayplan.assess.proposals import Proposals, propose_settings
 from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import NodeRequests, sample_workloads, sum_requests
 from bayplan.assess.workloads import WorkloadRow, WorkloadTable, with_objectives
@@ -29,7 +28,6 @@ from bayplan.terminal import Task, progress
 from policies.eviction.checks.work_in_progress import find_workers
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy, with_prometheus
-from policies.model.presets import DEFAULT_PRESET
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.rules.registry import rules_for
 from policies.values.cluster import PDBS, WorkloadRef
@@ -84,7 +82,6 @@ class Assessment:
     health: Health = field(default_factory=Health)
     workloads: Sequence[WorkloadRow] = ()
     requests: Mapping[str, NodeRequests] = field(default_factory=dict)
-    proposals: Proposals = field(default_factory=Proposals)
     price: float | None = None
     knows_budgets: bool = True
     missing_nodes: Sequence[str] = ()
@@ -173,7 +170,6 @@ class _Assessor:
             # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
             misplaced = [*find_misplaced(cluster, has_all_pods=self._knows_room)] if inputs.has_nodes else []
             mobility = self._verdicts.count()
-            proposals = self._propose_settings()
             drains = self._preview_drains()
         overloads = find_overloads(use) if use.step or inputs.overloaded_now is None else [*inputs.overloaded_now]
         estimated_for = self._chosen if _is_modelled(self._policy) else default_choice()
@@ -224,7 +220,6 @@ class _Assessor:
             health=check_health(cluster),
             workloads=with_objectives(table.rows(self._workloads, samples), services),
             requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=has_all_pods),
-            proposals=proposals,
             other_obstacles=self._describe_other_obstacles(fewer) if fewer else {},
             has_bayplan=self._has_bayplan(),
             services=services,
@@ -279,12 +274,6 @@ class _Assessor:
             self._unknown.append(f"whether workers are idle cannot be read: {error}")
             return {}
         return {workers[use.pod]: float(use.values[0]) for use in found if use.pod in workers and use.values[0] >= 0}
-
-    def _propose_settings(self) -> Proposals:
-        """Propose for the shipped preset, whichever policy the cluster is judged by."""
-        if (self._chosen.origin, self._chosen.name) == (Origin.PRESET, DEFAULT_PRESET):
-            return propose_settings(self._verdicts)
-        return propose_settings(self._judge_pods(default_choice()))
 
     def _read_nodes(self, past: float) -> NodeUse:
         source = self._inputs.source

@@ -1,13 +1,12 @@
 """Writes the policy for an assessed cluster, each line with what it gains there."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from bayplan.assess.advice import NO_DRAINS, gains_from_drains, setup_lines
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.layout import Layout
-from bayplan.assess.proposals import Proposal, Proposals
 from policies.model.signals import Prometheus
-from policies.values.formatting import format_count, name_some
+from policies.values.formatting import format_count
 
 
 def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> str:
@@ -28,7 +27,6 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
         yield f"drains: {{enabled: true}}  # spares {pods} downtime or a stuck drain; needs the drains' webhook"
     elif assessment.layout.autoscalers.against_drains:
         yield f"drains: {{enabled: false}}  # {NO_DRAINS}"
-    yield from _eviction_lines(assessment.proposals)
 
 
 def _plan_lines(assessment: Assessment) -> Iterator[str]:
@@ -37,30 +35,3 @@ def _plan_lines(assessment: Assessment) -> Iterator[str]:
     if (fewer := assessment.consolidation) is not None and fewer.moves:
         gain = f"{format_count(len(fewer.nodes), 'node')} with {format_count(len(fewer.moves), 'move')}"
         yield f"  consolidation: {{mode: observe}}  # would free {gain}"
-
-
-def _eviction_lines(proposals: Proposals) -> Iterator[str]:
-    """Write the proposals as comments, since only the owners know what a volume holds."""
-    movable = f"{proposals.movable} of {format_count(proposals.pods, 'Ready pod')}"
-    if not proposals.settings:
-        if proposals.pods:
-            yield f"# The preset lets {movable} move."
-        return
-    yield f"eviction:  # the preset lets {movable} move"
-    yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
-    yield "  discardEmptyDirs:"
-    for proposal in proposals.settings:
-        yield f"    # {proposal.setting}: true  # {_gain(proposal)}, and discards {_names(proposal.volumes)}"
-    yield "    matching: {add: []}"  # keeps the section valid while all else is a comment
-
-
-def _gain(proposal: Proposal) -> str:
-    pods = f"frees {format_count(proposal.alone + proposal.with_others, 'pod')} of {_names(proposal.workloads)}"
-    if not proposal.with_others:
-        return pods
-    return f"{pods} ({f'{proposal.with_others} of them ' if proposal.alone else ''}only with other lines)"
-
-
-def _names(names: Sequence[str]) -> str:
-    """Escape all but plain ASCII, so that no name can end its comment."""
-    return name_some(names).encode("unicode_escape").decode()

@@ -11,7 +11,7 @@ from policies.explain.evaluation import lasting_refusals
 from policies.rules.registry import typical_candidate
 from policies.values.pods import Pod
 
-CHOICES: Final = (("injected",), ("memory",), ("injected", "memory"))
+_CHOICES: Final = (("injected",), ("memory",), ("injected", "memory"))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -31,8 +31,8 @@ def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Rel
     """Yield each switch that frees some of these pods from every check, and both if they free more than either."""
     candidates = [typical_candidate(pod, context) for pod in held]
     most = 0
-    for settings in CHOICES:
-        changed = with_released(context, settings)
+    for settings in _CHOICES:
+        changed = _with_released(context, settings)
         # Asking all safety checks is slow, and needless for a pod that still has volumes to lose.
         without_volumes = [candidate.pod for candidate in candidates if not kept_volumes(candidate, changed)]
         freed = [pod for pod in without_volumes if next(lasting_refusals(pod, changed), None) is None]
@@ -43,7 +43,7 @@ def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Rel
         most = max(most, len(freed))
 
 
-def with_released(context: EvictionContext, settings: Sequence[str]) -> EvictionContext:
+def _with_released(context: EvictionContext, settings: Sequence[str]) -> EvictionContext:
     """Return a context whose policy has these switches of `eviction.discardEmptyDirs` on."""
     policy = context.policy
     before = policy.eviction.discard_empty_dirs

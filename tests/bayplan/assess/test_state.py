@@ -132,6 +132,6 @@ def test_the_proposal_frees_what_it_says_once_the_owner_takes_it():
     assert "eviction.discardEmptyDirs.injected is true" in wide
     assert mobility("--policy", str(file))["movable"] == 0
 
-    file.write_text(file.read_text().replace("# injected", "injected"))
+    file.write_text(file.read_text() + "eviction: {discardEmptyDirs: {injected: true}}")
     assert mobility("--policy", str(file)) == {"pods": 3, "movable": 3, "holds": [], "releases": []}
     assert load(file.read_text(), file="policy").policy.eviction.discard_empty_dirs.matching

@@ -1,11 +1,10 @@
-"""Each workload's row in an assessment, and the policy's proposals, say what really frees it and nothing that harms."""
+"""Each workload's row in an assessment says what really frees it and nothing that harms."""
 
 import csv
 import io
 import json
 import re
 from dataclasses import replace
-from itertools import combinations
 from pathlib import Path
 
 import pytest
@@ -15,13 +14,10 @@ from policies.values.index import ClusterIndex
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES
 from tests.bayplan.assess.clusters import Recorded, RolledOut, assessed
 from tests.bayplan.assess.saved_workload import (
-    AGENT,
     CLAIM,
-    KEYS,
     MAIN,
     REDIS,
     WRITES,
-    mobility,
     policy_with,
     row,
     run,
@@ -177,31 +173,6 @@ def test_a_cell_stays_text():
     rows = csv.DictReader(io.StringIO(as_csv(replace(one, why=text) for text in cells)))
 
     assert [found["why"] for found in rows] == [*cells.values()]
-
-
-@pytest.mark.slow
-def test_any_proposals_may_be_uncommented_and_free_what_they_say():
-    save({"volumes": [KEYS]}, injected=[AGENT], kind="StatefulSet", opt_in=MOVE_FOR_LOAD)
-    text = json.loads(run("assess", "saved.json", "-ojson"))["policy"]
-    lines = [one for one in text.splitlines() if "# frees 3 pods of shop/app (only with other lines)" in one]
-
-    movable = []
-    for chosen in ((), *combinations(lines, 1), lines):
-        edited = (one.replace("# ", "", one in chosen) for one in text.splitlines())
-        Path("policy.yaml").write_text("\n".join(edited))
-        movable.append(mobility("--policy=policy.yaml")["movable"])
-
-    assert movable == [0, 0, 0, 3]
-
-
-def test_the_policy_counts_for_the_preset_that_it_names():
-    save()
-
-    alone = json.loads(run("assess", "saved.json", "-ojson", "--layout=descheduler"))["policy"]
-    usual = json.loads(run("assess", "saved.json", "-ojson", policy_with({"surge": {"enabled": False}})))["policy"]
-
-    assert "lets 1 of 1 Ready pod move" in alone
-    assert "lets 1 of 1 Ready pod move" in usual
 
 
 def test_replicas_do_not_each_look_at_all_the_others(monkeypatch):
