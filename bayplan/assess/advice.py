@@ -139,8 +139,8 @@ def next_commands(assessment: Assessment, given: Invocation) -> list[str]:
         *before,
         upgrade if chosen.installed else helm_command("install", *flags, namespace=namespace),
         *_scheduler_step(layout, given),
-        f"# it now observes; when `bayplan status` looks right, {how_to_act}",
-        upgrade,
+        f"# it now observes; when `bayplan status` looks right, {how_to_act}; then run:",
+        f"#   {upgrade}",
     ]
 
 

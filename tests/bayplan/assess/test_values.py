@@ -27,7 +27,7 @@ def test_five_lines_with_their_reasons_and_the_two_commands_that_follow(write):
     install, how_to_act, upgrade = result.output.splitlines()[-3:]
     where = f"bayplan {shlex.quote(str(DEPLOY / 'chart'))} -n bayplan-system"
     assert install == f"  helm install {where} --create-namespace -f values.yaml"
-    assert upgrade == f"  helm upgrade {where} -f values.yaml"
+    assert upgrade == f"  #   helm upgrade {where} -f values.yaml"
     assert "list namespaces in values.yaml, such as `enforce: [" in how_to_act
 
 
