@@ -42,6 +42,7 @@ from sources.signals.past_use import RESOURCES, NodeUse, PresentUse
 
 _EXPLAINED: Final = 20  # overloads whose causes are looked up
 _MOST_PODS_FOR_GAINS: Final = 5_000  # they take another search, which `plan solve` has time for
+_WHOLE_DAY: Final = 23 * 3600.0  # leaves room for gaps between the samples
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -98,6 +99,11 @@ class Assessment:
         if self.partial or self.missing_nodes:
             return self.input_doubt or f"the input lacks some of the {'pods' if self.partial else 'nodes'}"
         return None if self.has_nodes else "the input has no nodes"
+
+    @property
+    def covers_a_day(self) -> bool:
+        """Whether usage was measured for long enough to include the daily peak."""
+        return self.seconds >= _WHOLE_DAY
 
     @property
     def unreadable_objectives(self) -> dict[str, str | None]:

@@ -23,7 +23,7 @@ from bayplan.assess.fitting.distribution import (
 from bayplan.assess.fitting.hosts import CONTROL_PLANE_LABEL
 from bayplan.assess.fitting.platforms import NEEDS_A_KUBELET, Part, Platform, find_platform
 from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
-from bayplan.assess.own_scheduler import SchedulerFile, describe_cost, scheduler_files, scheduler_warnings
+from bayplan.assess.own_scheduler import SchedulerFile, scheduler_files, scheduler_warnings
 from bayplan.cluster.providers import ENROLS_FROM, SUPPORTED, find_provider, runs_own_scheduler
 from bayplan.cluster.schedulers import (
     ALWAYS_SEARCHED,
@@ -239,7 +239,10 @@ def _large_cluster_warnings(choice: LayoutChoice) -> Iterator[str]:
             "with `steering: {gates: true}` in the values, a replacement waits for Bayplan to nominate its node"
         )
     if choice.name is Layout.HOST:
-        yield describe_cost(all_nodes=choice.all_nodes)
+        yield (
+            "the extender costs kube-scheduler CPU time and lowers its top rate, which the layout webhook avoids: "
+            "see docs/measurements/speed.md#what-the-extender-costs"
+        )
     yield "Bayplan's default requests and limits suit smaller clusters: see docs/setup/large-clusters.md"
 
 

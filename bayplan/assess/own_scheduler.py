@@ -118,15 +118,6 @@ def scheduler_warnings(files: Sequence[SchedulerFile]) -> Iterator[str]:
         yield "kube-scheduler's flags could not all be read: compare its file with them, or it may not start"
 
 
-def describe_cost(*, all_nodes: bool) -> str:
-    """Say what the extender costs kube-scheduler in a large cluster. The figures are those of the benchmark `bind`."""
-    if all_nodes:
-        cost = "weighs every node, needs about three times the CPU time, and reaches about 30% of its top bind rate"
-    else:
-        cost = "needs about twice the CPU time, and reaches about 45% of its top bind rate"
-    return f"with the extender, kube-scheduler {cost}, as measured at 1,000 nodes; the layout webhook avoids that"
-
-
 def _file_for(flags: Flags, distribution: Distribution | None) -> SchedulerFile:
     usual = (distribution.usual_flags if distribution else None) or _KUBEADM_FLAGS
     relevant = {name: value for name, value in flags.values.items() if name in _FIELDS or name == "config"}

@@ -1,4 +1,7 @@
-"""The three sentences at the top of an assessment: overload, cost and upgrades. They need no term of Bayplan's."""
+"""The three sentences at the top of an assessment: overload, cost and upgrades.
+
+They need no term of Bayplan's, and each says what data it rests on.
+"""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -45,12 +48,11 @@ def _overload(assessment: Assessment) -> Statement:
     count = len({overload.node for overload in assessment.overloads})
     recorded = assessment.basis == "prometheus"
     verb = (("is", "are"), ("was", "were"))[recorded][count > 1]
-    when = f"in {in_words(assessment.seconds)} of measurements" if recorded else "now"
+    when = _when(assessment)
     if not count:
         return _no_lasting_overload(assessment, when)
     found = f"{format_count(count, 'node')} {verb} overloaded {when}"
     gain = assessment.gain
-    for_memory = len({overload.node for overload in assessment.overloads if overload.resource != CPU})
     gist = f"{format_count(count, 'node')} overloaded"
     doubt = why_gain_is_open(assessment)
     if gain is None or doubt:
@@ -59,21 +61,43 @@ def _overload(assessment: Assessment) -> Statement:
         return Statement(gist, f"{found}; the gain is not estimated, because {why}.")
     if not gain.is_worthwhile:
         why = "the whole cluster is full" if gain.cluster_full else "no allowed move helps enough"
-        if _may_have_moved_pods(assessment):
-            return Statement(gist, f"{found}, but there is nothing more to gain for CPU: {why}; {_SEE_REPORT}.")
-        return Statement(gist if for_memory else NO_GAIN, f"{found}, but there is nothing to gain for CPU: {why}.")
+        return _moves_would_not_help(assessment, gist=gist, found=found, why=why)
     removed = format_share(1 - gain.overload_with / gain.overload_without)
     what = "the CPU overload in the worst hours" if recorded else "the CPU overload"
     sentence = f"{found}; Bayplan would remove an estimated {removed} of {what}{_layout_needed(assessment)}."
     return Statement(f"Up to {removed} less", sentence)
 
 
+def _moves_would_not_help(assessment: Assessment, *, gist: str, found: str, why: str) -> Statement:
+    if not assessment.covers_a_day:
+        return Statement(gist, f"{found}; moves would not cut CPU overload, as {why}. {_look_longer(assessment)}")
+    if _may_have_moved_pods(assessment):
+        return Statement(gist, f"{found}, but there is nothing more to gain for CPU: {why}; {_SEE_REPORT}.")
+    only_cpu = all(overload.resource == CPU for overload in assessment.overloads)
+    return Statement(NO_GAIN if only_cpu else gist, f"{found}, but there is nothing to gain for CPU: {why}.")
+
+
+def _when(assessment: Assessment) -> str:
+    if assessment.basis != "prometheus":
+        return "now"
+    if assessment.seconds <= assessment.use.step:
+        return "in a single measurement"
+    return f"in {in_words(assessment.seconds)} of measurements"
+
+
+def _look_longer(assessment: Assessment) -> str:
+    source = "with a day of measurements" if assessment.basis == "prometheus" else "with --prometheus-url"
+    return f"That may miss the daily peak: assess again {source}, or at your busiest hour."
+
+
 def _no_lasting_overload(assessment: Assessment, when: str) -> Statement:
-    recorded = assessment.basis == "prometheus"
-    verb = "was" if recorded else "is"
-    if assessment.has_bayplan and (brief := _count_briefly_overloaded(assessment)):
+    verb = "was" if assessment.basis == "prometheus" else "is"
+    if (assessment.has_bayplan or not assessment.covers_a_day) and (brief := _count_briefly_overloaded(assessment)):
         nodes = f"{format_count(brief, 'node')} {'was' if brief == 1 else 'were'}"
-        return Statement("Only brief overload", f"{nodes} overloaded for less than 10 minutes {when}; {_SEE_REPORT}.")
+        found = f"{nodes} overloaded for less than 10 minutes {when}"
+        if assessment.has_bayplan:
+            return Statement("Only brief overload", f"{found}; {_SEE_REPORT}.")
+        return Statement(NOT_KNOWN, f"{found}. {_look_longer(assessment)}")
     if assessment.unmeasured:
         total = len(assessment.use.nodes) + len(assessment.missing_nodes)
         nodes = f"{assessment.unmeasured} of {format_count(total, 'node')}"
@@ -82,12 +106,13 @@ def _no_lasting_overload(assessment: Assessment, when: str) -> Statement:
         )
     if _may_have_moved_pods(assessment):
         return Statement("None with Bayplan", f"No node {verb} overloaded {when}; {_SEE_REPORT}.")
-    sentence = f"No node {verb} overloaded {when}, so there is nothing to gain from moves for load."
-    return Statement(NO_GAIN if recorded else "None right now", sentence)
+    if not assessment.covers_a_day:
+        return Statement(NOT_KNOWN, f"No node {verb} overloaded {when}. {_look_longer(assessment)}")
+    return Statement(NO_GAIN, f"No node was overloaded {when}, so there is nothing to gain from moves for load.")
 
 
 def _count_briefly_overloaded(assessment: Assessment) -> int:
-    """Bayplan ends an overload within minutes, so where it runs, a short one does not mean that it is of no use."""
+    """An overload may seem short because Bayplan ended it, or because the measurements are short."""
     if assessment.basis != "prometheus":
         return 0
     overloaded_now = {overload.node for overload in assessment.overloaded_now or ()}
@@ -125,20 +150,34 @@ def _cost(assessment: Assessment) -> Statement:
     if not fewer.nodes and not down and (hidden := _what_may_hide_savings(fewer, assessment)):
         return Statement(NOT_KNOWN, f"Savings are not known, because {hidden}.")
     if not fewer.nodes:
-        return Statement(NOT_KNOWN, f"Savings are not known while {outage}.") if down else _no_saving(fewer)
+        if down:
+            return Statement(NOT_KNOWN, f"Savings are not known while {outage}.")
+        return _no_saving(fewer, describe_basis(fewer, assessment))
     count = len(fewer.nodes)
     empty = sum(not node.moves for node in fewer.nodes)
     sentence = f"{count} of {format_count(len(assessment.use.nodes), 'node')} could be given up"
-    sentence += f" ({_worth(fewer, assessment)}){_layout_needed(assessment)}"
-    if not fewer.by_load:
-        sentence += ", based on requests"
+    sentence += f" ({_worth(fewer, assessment)}){_layout_needed(assessment)}, {describe_basis(fewer, assessment)}"
     if assessment.unsized and fewer.moves and not fewer.by_load:
         sentence += f", which leave out {format_count(assessment.unsized, 'pod')} without any"
     if fewer.by_load and assessment.unmeasured:
         sentence += ", although some nodes are not measured"
     if empty:
         sentence += f"; {empty} {'is' if empty == 1 else 'are'} empty already"
-    return Statement(f"{format_count(count, 'node')} fewer", f"{sentence}{f'; but {outage}' if down else ''}.")
+    sentence += f"; but {outage}." if down else "."
+    if fewer.by_load and not assessment.by_signals and not assessment.covers_a_day:
+        sentence += " The daily peak may need more nodes."
+    return Statement(f"{format_count(count, 'node')} fewer", sentence)
+
+
+def describe_basis(fewer: Consolidation, assessment: Assessment) -> str:
+    """Say by which load the nodes were judged."""
+    if not fewer.by_load:
+        return "based on requests"
+    if assessment.by_signals:
+        return "based on the peak that Bayplan expects"
+    if assessment.basis == "prometheus":
+        return f"based on each node's peak {_when(assessment)}"
+    return "based on the present usage"
 
 
 def _what_may_hide_savings(fewer: Consolidation, assessment: Assessment) -> str | None:
@@ -152,19 +191,21 @@ def _what_may_hide_savings(fewer: Consolidation, assessment: Assessment) -> str 
     return None
 
 
-def _no_saving(fewer: Consolidation) -> Statement:
+def _no_saving(fewer: Consolidation, basis: str) -> Statement:
+    """However long usage was measured, the search knows only the pods that run now. So it rules out no later saving."""
     pins = [stay.pins for stay in fewer.stays.values() if stay.pins]
     if most := max((gain.nodes for gain in fewer.gains), default=0):
-        sentence = f"No node could be given up today, but {most} could if more workloads were allowed to move."
+        sentence = f"No node could be given up now, {basis}, but {most} could if more workloads were allowed to move."
         return Statement("No saving yet", sentence)
     if any(not any(pin.lasting for pin in some) for some in pins):
         return Statement("No saving yet", "No node could be given up right now, while some pods are new or busy.")
     if closed := sum(stay.reason is StayReason.UNUSABLE for stay in fewer.stays.values()):
         cordoned = format_count(closed, "cordoned node")
-        return Statement("No saving found", f"No node in service could be emptied; that leaves out {cordoned}.")
+        return Statement("No saving found", f"No node in service could go now, {basis}; that leaves out {cordoned}.")
     if not fewer.proven and fewer.nodes_bound:
-        return Statement("No saving found", "The search found no node that could be given up, but cannot rule one out.")
-    return Statement(NO_GAIN, "There is nothing to save, because no node could be emptied.")
+        return Statement("No saving found", f"The search found no node to give up, {basis}, but cannot rule one out.")
+    later = "If your workloads scale down at quiet hours, assess again then."
+    return Statement("No saving now", f"No node could be given up now, {basis}. {later}")
 
 
 def _worth(fewer: Consolidation, assessment: Assessment) -> str:
@@ -179,7 +220,7 @@ def _worth(fewer: Consolidation, assessment: Assessment) -> str:
 def _upgrades(assessment: Assessment) -> Statement:
     today = Counter(row.drain for row in assessment.workloads)
     harmed = [row for row in assessment.workloads if row.drain in HARMS]
-    upgrade = "Among the workloads seen, a node upgrade" if assessment.partial else "The next node upgrade"
+    upgrade = "Among the workloads seen, a node upgrade now" if assessment.partial else "A node upgrade now"
     if not assessment.knows_budgets:
         upgrade += " (if no disruption budget applies)"
     if not harmed:
@@ -187,7 +228,7 @@ def _upgrades(assessment: Assessment) -> Statement:
             count = format_count(today[Outcome.UNKNOWN], "workload")
             why = f"{count} cannot be judged" if today[Outcome.UNKNOWN] else assessment.lacks or "no pod runs"
             return Statement(NOT_KNOWN, f"Outages at the next node upgrade are not known, because {why}.")
-        return Statement(NO_GAIN, f"{upgrade} would interrupt no workload, even without Bayplan.")
+        return Statement("No outage now", f"{upgrade} would interrupt no workload, even without Bayplan.")
     harms = " and ".join(
         f"{verb} {format_count(today[outcome], 'workload')}"
         for outcome, verb in zip(HARMS, ("interrupt", "get stuck on"), strict=True)

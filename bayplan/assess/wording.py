@@ -15,7 +15,7 @@ from bayplan.assess.mobility import ProtectedPods
 from bayplan.assess.objectives import ServiceRow
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.releases import Release
-from bayplan.assess.summary import why_gain_is_open
+from bayplan.assess.summary import describe_basis, why_gain_is_open
 from bayplan.assess.workloads import WorkloadRow
 from bayplan.fewer_nodes.wording import describe_gain, headline, pins_by_check
 from bayplan.gathering.overload import Cause, Overload
@@ -71,7 +71,8 @@ def describe_source(assessment: Assessment) -> str:
     """Say what was looked at, and where usage came from."""
     size = f"{format_count(len(assessment.use.nodes), 'node')} and {format_count(assessment.pods, 'pod')}"
     if assessment.basis == "prometheus":
-        return f"{size}. Usage: {format_duration(assessment.seconds)} from Prometheus at {assessment.prometheus_url}"
+        span = format_duration(assessment.seconds) if assessment.seconds > assessment.use.step else "one measurement"
+        return f"{size}. Usage: {span} from Prometheus at {assessment.prometheus_url}"
     if assessment.basis != "requests":
         service = "the descheduler" if assessment.judged_by.policy.steers_by_webhook else "extender"
         source = {"snapshot": "the snapshot", "extender": service}.get(assessment.basis, assessment.basis)
@@ -231,7 +232,7 @@ def _estimate(gain: Gain, *, recorded: bool) -> str:
     when = f"the worst {length} (from {moment(gain.start)} UTC)" if recorded else f"{length} of the present use"
     if not gain.is_worthwhile:
         why = "the whole cluster is full, so add capacity" if gain.cluster_full else "no allowed move helps enough"
-        return f"Estimate for {when}: there is nothing to gain; {why}"
+        return f"Estimate for {when}: {why}"
     before = in_hours(gain.overload_without)
     after = in_hours(gain.overload_with)
     moves = format_count(gain.moves, "move")
@@ -239,9 +240,7 @@ def _estimate(gain: Gain, *, recorded: bool) -> str:
 
 
 def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
-    measured = "at each node's highest use" if assessment.basis == "prometheus" else "at the present use"
-    measured = "at the expected peak" if assessment.by_signals else measured
-    basis = f"{measured if answer.by_load else 'by requests alone'}, with {format_share(answer.margin)} left free"
+    basis = f"{describe_basis(answer, assessment)}, with {format_share(answer.margin)} left free"
     details = []
     if answer.nodes:
         details.append(

@@ -53,12 +53,12 @@ def test_each_planted_trouble_is_named(assess):
     assert ("local-storage", 1) in [(one["rail"], one["pods"]) for one in found["mobility"]["holds"]]
 
 
-def test_a_healthy_cluster_has_nothing_to_gain(assess):
+def test_a_healthy_cluster_has_no_findings(assess):
     text = assess(
         [*HEALTHY, raw_pdb(), *pod_metrics(web_0=0.5, web_1=0.5, web_2=0.5, search_0=0, search_1=0, search_2=0)]
     )
 
-    assert "No node is overloaded now, so there is nothing to gain" in text
+    assert "No node is overloaded now. " in text
     assert "No pod is misplaced, stuck or waiting for room" in text
     assert "6 of 6 Ready pods may move" in text
     assert "Not known" not in text
@@ -230,7 +230,7 @@ def test_there_is_nothing_to_gain_if_the_cause_may_not_move():
 
     headlines = [one.headline for one in sections(assessed(Recorded(), pinned))]
 
-    assert [one for one in headlines if re.match("Estimate .*nothing to gain; no allowed move helps", one)]
+    assert [one for one in headlines if re.match("Estimate .*: no allowed move helps", one)]
 
 
 def test_a_prometheus_of_another_cluster_is_refused():

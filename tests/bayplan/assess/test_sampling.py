@@ -25,7 +25,7 @@ def test_right_and_cost_come_above_100_nodes(write, nodes, is_large):
     screen = screen_of(write(cluster(nodes), HOST))
 
     assert written().get("extender", {}).get("nominate", False) is is_large
-    assert ("needs about twice the CPU time" in screen) is is_large
+    assert ("speed.md#what-the-extender-costs" in screen) is is_large
     assert "KubeSchedulerConfiguration" in screen
     assert "percentageOfNodesToScore: 100" not in screen
 
@@ -36,7 +36,7 @@ def test_policy_that_needs_every_node_gets_them_and_no_right(write):
     screen = screen_of(write(cluster(101), HOST, "--policy=policy.yaml"))
 
     assert "percentageOfNodesToScore: 100" in screen
-    assert "about three times the CPU time" in screen
+    assert "speed.md#what-the-extender-costs" in screen
     assert "nominate" not in written().get("extender", {})
 
 

@@ -4,9 +4,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.bayplan.assess.clusters import HEALTHY, NODES, RECOVERING, pod_metrics
+from bayplan.assess.export import as_json
+from bayplan.assess.report import render_report
+from bayplan.assess.screen import screen_lines
+from sources.prometheus.responses import Series
+from tests.bayplan.assess.clusters import HEALTHY, NODES, RECOVERING, Recorded, assessed, pod_metrics
 from tests.bayplan.assess.objects import TAINTED, only_pod
 from tests.bayplan.assess.screen import assess
+from tests.builders import HOUR, NOW
 from tests.raw import owner_reference, raw_node, raw_object, raw_pdb, raw_pod, raw_server, raw_workload
 
 __all__ = ["assess"]  # a fixture
@@ -62,22 +67,77 @@ def test_with_some_pods_missing_a_measured_node_is_overloaded_but_nobody_is_blam
     assert found["estimate"] is None
 
 
-def test_it_says_when_there_is_nothing_to_gain(assess):
+def test_one_moment_rules_out_no_gain(assess):
     web = raw_server("web", nodes=("n1", "n2", "n3"), cpu=3000)
 
-    found = assess([*NODES, *web, raw_pdb(), *pod_metrics(web_0=2, web_1=2, web_2=2)], "-ojson")
+    found = assess([*NODES, *web, raw_pdb(), *pod_metrics(web_0=2, web_1=2, web_2=2)], "-ojson", "--html=report.html")
 
     assert found["summary"] == {
-        "overload": "No node is overloaded now, so there is nothing to gain from moves for load.",
-        "cost": "There is nothing to save, because no node could be emptied.",
-        "upgrades": "The next node upgrade would interrupt no workload, even without Bayplan.",
+        "overload": "No node is overloaded now. "
+        "That may miss the daily peak: assess again with --prometheus-url, or at your busiest hour.",
+        "cost": "No node could be given up now, based on the present usage. "
+        "If your workloads scale down at quiet hours, assess again then.",
+        "upgrades": "A node upgrade now would interrupt no workload, even without Bayplan.",
     }
+    assert "nothing to" not in Path("report.html").read_text().lower()
+
+
+def test_a_moment_in_which_the_cluster_is_full_rules_out_no_gain(assess):
+    text = assess([*NODES, *raw_server("web", nodes=("n1", "n2", "n3")), *pod_metrics(web_0=4, web_1=4, web_2=4)])
+
+    assert "3 nodes are overloaded now; moves would not cut CPU overload, as the whole cluster is full. That" in text
+    assert "nothing to gain" not in text
+
+
+class Young(Recorded):
+    """A Prometheus that started `age` seconds ago. If `hot`, n1 has been overloaded ever since."""
+
+    def __init__(self, age, *, hot=False):
+        super().__init__()
+        self.age = age
+        self.burst = (0, NOW if hot else 0)
+
+    def _answer(self, query, times):
+        times = times[times > NOW - self.age]
+        if not len(times):
+            return []
+        if "node_memory" in query:
+            return [Series({"node": node}, times, 0.1 + 0 * times) for node in ("n1", "n2", "n3")]
+        return super()._answer(query, times)
+
+
+@pytest.mark.parametrize(
+    ("age", "span", "is_enough"),
+    [
+        (50, "in a single measurement", False),
+        (12 * HOUR, "in 12 hours of measurements", False),
+        (24 * HOUR, "in 1 day of measurements", True),
+    ],
+)
+def test_nothing_to_gain_takes_a_day_of_measurements(age, span, is_enough):
+    assessment = assessed(Young(age))
+
+    summary = as_json(assessment, policy="", commands=[])["summary"]
+
+    assert span in summary["overload"]
+    assert span in summary["cost"]
+    assert ("The daily peak may need more nodes" in summary["cost"]) is not is_enough
+    report = render_report(assessment, policy="", commands=[])
+    for text in (summary["overload"], "\n".join(screen_lines(assessment, [])), report):
+        assert ("nothing to gain" in text.lower()) is is_enough
+        assert ("assess again with a day of measurements" in text) is not is_enough
+
+
+def test_an_overload_as_long_as_the_measurements_is_not_denied():
+    summary = as_json(assessed(Young(50, hot=True)), policy="", commands=[])["summary"]
+
+    assert summary["overload"].startswith("1 node was overloaded for less than 10 minutes in a single measurement. ")
 
 
 def test_files_without_budgets_do_not_rule_out_a_stuck_drain(assess):
     text = assess(HEALTHY)
 
-    assert "upgrade (if no disruption budget applies) would interrupt no workload" in text
+    assert "upgrade now (if no disruption budget applies) would interrupt no workload" in text
     assert "none hanging (if there is no PDB)" in text
 
 

@@ -43,7 +43,7 @@ def test_missing_nodes_are_neither_idle_nor_full(assess):
     assert found["summary"] == {
         "overload": "No measured node is overloaded now, but the use of 1 of 3 nodes is not known.",
         "cost": "Savings are not known, because the input lacks some of the nodes.",
-        "upgrades": "The next node upgrade would interrupt 3 workloads. Bayplan prevents 1 of these 3.",
+        "upgrades": "A node upgrade now would interrupt 3 workloads. Bayplan prevents 1 of these 3.",
     }
     assert [one["drainWithBayplan"] for one in found["workloads"]] == ["unknown", "unknown", "surges", "no-gap"]
     assert [one["moves"] for one in found["workloads"]] == ["surge"] * 4
