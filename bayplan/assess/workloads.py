@@ -38,6 +38,7 @@ from policies.values.workload_kinds import traits_of
 
 _STORE_NAME: Final = re.compile(r"(^|-)([a-z]*db|database|cache|queue|broker)$")
 _KEEP_DATA: Final = "If its data matters, put it on a PersistentVolume: any drain loses it"
+_STAYS: Final = "Nothing to do: Bayplan leaves it in place"
 _WORST_FIRST: Final = [*Outcome].index
 
 
@@ -51,18 +52,23 @@ class Method(StrEnum):
 
 
 class Movement(NamedTuple):
-    """How a workload moves, why not or why not by a surge, and the change that would let all its pods move."""
+    """How a workload moves, why not or why not by a surge, and the change that would let all its pods move.
+
+    `otherwise` is what to tell the reader if no change is advised.
+    """
 
     method: Method
     why: str = ""
     change: str = ""
+    otherwise: str = "Nothing to do"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WorkloadRow:
     """One workload. The outcomes of a drain are those of its worst pod, and `review` says why it may hold state.
 
-    `requests` is the part of `change` about them. With `needs_node`, only a new node lets it surge in a drain.
+    `requests` is the part of `change` about them, and `otherwise` stands in for an empty `change`.
+    With `needs_node`, only a new node lets it surge in a drain.
     `loses` is what a surge without a readiness probe may cost it.
     With `needs_naming`, it would surge in a drain if `drains.enforce` named its namespace.
     `measurement` says whether its latency `objective` can be measured.
@@ -80,6 +86,7 @@ class WorkloadRow:
     drain_with_bayplan: Outcome
     drain_why: str
     change: str
+    otherwise: str
     review: str
     loses_data: bool
     requests: str = ""
@@ -148,6 +155,7 @@ class WorkloadTable:
             drain_with_bayplan=worst.with_drains.outcome if worst else unharmed,
             drain_why=_explain_drain(worst) + data_loss if worst else "",
             change=". ".join(filter(None, (requests, change))),
+            otherwise=movement.otherwise,
             review=review,
             loses_data=loses,
             requests=requests,
@@ -164,16 +172,16 @@ class WorkloadTable:
 
     def _judge(self, pods: Sequence[Pod], ready: Sequence[Pod]) -> Movement:
         if goes_with_node(pods[0]):
-            return Movement(Method.NONE, "it belongs to its node")
+            return Movement(Method.NONE, "it belongs to its node", otherwise=_STAYS)
         if not ready:
-            return Movement(Method.UNKNOWN, "no pod is Ready")
+            return Movement(Method.UNKNOWN, "no pod is Ready", otherwise="Assess again once a pod is Ready")
         held = [pod for pod in ready if pod.uid not in self._verdicts.movable]
         if len(held) == len(ready):
             return self._judge_held(held)
         movement = self._judge_movable(next(pod for pod in ready if pod.uid in self._verdicts.movable))
         if held:
-            _, why, change = self._judge_held(held)
-            return Movement(movement.method, f"{len(held)} of {len(ready)} pods may not: {why}", change)
+            kept = self._judge_held(held)
+            return kept._replace(method=movement.method, why=f"{len(held)} of {len(ready)} pods may not: {kept.why}")
         return movement
 
     def _judge_held(self, pods: Sequence[Pod]) -> Movement:
@@ -182,17 +190,20 @@ class WorkloadTable:
         steps = [(step, pod) for pod in pods for step in ways_out[pod.uid].steps]
         first = steps[0][0].refusal
         if first.check == READABLE:
-            return Movement(Method.UNKNOWN, first.message)
+            return Movement(Method.UNKNOWN, first.message, otherwise="Assess again with the objects that are missing")
         step, pod = min(steps, key=lambda pair: pair[0].rank)
         is_hopeless = step.for_group is None and step.refusal.check in OVERRIDABLE
         if is_hopeless and (dead_end := find_dead_end(pod, self._context)) and dead_end.check not in OVERRIDABLE:
-            return Movement(Method.NONE, f"kept by {step.reason}, and by {self._describe_dead_end(dead_end, pod)}")
+            why = f"kept by {step.reason}, and by {self._describe_dead_end(dead_end, pod)}"
+            return Movement(Method.NONE, why, otherwise=_STAYS)
         why = self._explain(step.refusal, pod)
         why += self._verdicts.describe_other_obstacles(pod, step.refusal.check)
+        if any(remedy.for_group is None for remedy, _ in steps):
+            return Movement(Method.NONE, why, otherwise=_STAYS)
+        changes = ", and ".join(dict.fromkeys(str(remedy.for_workload or remedy.for_group) for remedy, _ in steps))
         if any(remedy.for_workload is None for remedy, _ in steps):
-            return Movement(Method.NONE, why)
-        changes = dict.fromkeys(remedy.for_workload for remedy, _ in steps if remedy.for_workload)
-        return Movement(Method.NONE, why, f"To let it move: {', and '.join(changes)}")
+            return Movement(Method.NONE, why, otherwise=f"Only if its owner wants it to move: {changes}")
+        return Movement(Method.NONE, why, f"To let it move: {changes}")
 
     def _describe_dead_end(self, refusal: Refusal, pod: Pod) -> str:
         why = self._explain(refusal, pod)

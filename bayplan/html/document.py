@@ -32,8 +32,8 @@ def render_cards(cards: Iterable[tuple[str, str, str, str]]) -> str:
     return f'<div class="cards">{"".join(sections)}</div>'
 
 
-def render_table(heads: Sequence[str], rows: Iterable[Iterable[Cell]], *, of: str) -> str:
-    """Return a table that the script sorts, filters, counts and folds."""
+def render_table(heads: Sequence[str], rows: Iterable[Iterable[Cell]], *, of: str, verdicts: Iterable[str] = ()) -> str:
+    """Return a table that the script sorts, filters, counts and folds. A cell may begin with one of `verdicts`."""
 
     def cell(head: str, content: Cell) -> str:
         return f'<td data-head="{head}" data-key="{text(str(content[0]))}">{content[1]}</td>'
@@ -42,6 +42,7 @@ def render_table(heads: Sequence[str], rows: Iterable[Iterable[Cell]], *, of: st
     body = "".join(f"<tr>{''.join(map(cell, heads, row, strict=False))}</tr>" for row in rows)
     return (
         f'<div class="rows"><input type="search" aria-label="Filter the {of}" placeholder="Filter the {of}" hidden>'
-        f" <output></output><table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
+        f' <output></output><table data-verdicts="{",".join(verdicts)}">'
+        f"<thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
         '<button type="button" class="more" hidden></button></div>'
     )

@@ -157,7 +157,7 @@ def _cells(name: str, figures: Figures, measures: list[Measure]) -> Iterator[Cel
         if value == 0 and not measure.occurs_in(figures):
             yield 0, ""
         else:
-            yield -(value or 0), f"{measure.amount(figures)}<small>{measure.lasting(figures)}</small>"
+            yield "" if value is None else value, f"{measure.amount(figures)}<small>{measure.lasting(figures)}</small>"
 
 
 def _daily(days: Mapping[str, Figures], figure: Figure) -> str:

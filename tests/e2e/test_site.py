@@ -123,10 +123,23 @@ def test_landing_page_shows_logo_and_picture_and_leads_to_the_installation(page)
     assert page.locator("h1").inner_text().startswith("Install Bayplan")
 
 
+def copied_by(page, block):
+    page.evaluate("document.addEventListener('copy', () => { window.copied = document.activeElement.value; })")
+    block.locator("button.copybtn").click()
+    return page.evaluate("window.copied")
+
+
 def test_button_copies_the_command_without_prompt_and_output(page):
     page.goto(f"{SITE.as_uri()}/docs/tasks/rebalance-nodes.html")
-    page.evaluate("document.addEventListener('copy', () => { window.copied = document.activeElement.value; })")
 
-    page.locator(".highlight", has_text="$ bayplan status").first.locator("button.copybtn").click()
+    assert copied_by(page, page.locator(".highlight", has_text="$ bayplan status").first) == "bayplan status"
 
-    assert page.evaluate("window.copied") == "bayplan status"
+
+@pytest.mark.parametrize("size", [PHONE, TALL], ids=["phone", "desktop"])
+def test_button_of_the_emergency_stop_copies_only_the_pause(page, size):
+    page.set_viewport_size(size)
+    page.goto("docs/operate/watch-and-stop.html")
+
+    copied = copied_by(page, page.locator("#stop-bayplan .highlight").first)
+
+    assert re.fullmatch(r'bayplan pause( --reason "[\w ]+")?', copied)

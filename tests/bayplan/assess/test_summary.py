@@ -79,7 +79,7 @@ def test_one_moment_rules_out_no_gain(assess):
         "If your workloads scale down at quiet hours, assess again then.",
         "upgrades": "A node upgrade now would interrupt no workload, even without Bayplan.",
     }
-    assert "nothing to" not in Path("report.html").read_text().lower()
+    assert "nothing to gain" not in Path("report.html").read_text().lower()
 
 
 def test_a_moment_in_which_the_cluster_is_full_rules_out_no_gain(assess):
