@@ -26,13 +26,14 @@ from policies.eviction.checks.surge import find_obstacle
 from policies.eviction.checks.workers import has_service
 from policies.eviction.checks.workload import READY_FLOOR
 from policies.eviction.context import EvictionContext
+from policies.eviction.remedies import LIFTED_BY_OPT_IN
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.rules.registry import typical_candidate
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import ObstacleKind, Refusal
 from policies.values.grouping import group_by
-from policies.values.pods import Pod, is_stateful, live_pods
+from policies.values.pods import MOVE_FOR_LOAD, Pod, is_stateful, live_pods
 from policies.values.resources import CPU, MEMORY, NOTHING
 from policies.values.workload_kinds import traits_of
 
@@ -196,6 +197,9 @@ class WorkloadTable:
         if is_hopeless and (dead_end := find_dead_end(pod, self._context)) and dead_end.check not in OVERRIDABLE:
             why = f"kept by {step.reason}, and by {self._describe_dead_end(dead_end, pod)}"
             return Movement(Method.NONE, why, otherwise=_STAYS)
+        if is_hopeless and step.refusal.check in LIFTED_BY_OPT_IN and _has_opted_out(pod, self._context):
+            why = f'kept by {step.reason}; its owner has chosen {MOVE_FOR_LOAD}: "false"'
+            return Movement(Method.NONE, why, otherwise=_STAYS)
         why = self._explain(step.refusal, pod)
         why += self._verdicts.describe_other_obstacles(pod, step.refusal.check)
         if any(remedy.for_group is None for remedy, _ in steps):
@@ -266,6 +270,11 @@ def with_objectives(rows: Sequence[WorkloadRow], services: Sequence[ServiceRow])
         return replace(row, requests=requests, change=". ".join([service.request["message"].rstrip("."), *others]))
 
     return [*map(completed, rows)]
+
+
+def _has_opted_out(pod: Pod, context: EvictionContext) -> bool:
+    workload = context.workload(typical_candidate(pod, context))
+    return any(owner and owner.annotations.get(MOVE_FOR_LOAD) == "false" for owner in (pod, workload))
 
 
 def _explain_drain(pod: DrainedPod) -> str:

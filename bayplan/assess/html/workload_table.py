@@ -47,7 +47,8 @@ def render_workload_table(assessment: Assessment) -> str:
     cut = ""
     if len(rows) > _MOST_ROWS:
         cut = f" Only {_MOST_ROWS:,} of {len(rows):,} are shown; <code>-o csv</code> has all."
-    use = "" if assessment.basis == "requests" else "The bars show a pod's average usage against its request. "
+    usage = "average" if assessment.use.step else "present"
+    use = f"The bars show a pod's {usage} usage against its request. " if measured else ""
     return (
         f'<section id="workloads"><h2>Workloads</h2><p>{use}A drain empties a node, as in an upgrade.{cut}</p>'
         f"{table}</section>"

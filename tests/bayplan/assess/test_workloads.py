@@ -13,6 +13,7 @@ from bayplan.assess.export import as_csv
 from policies.values.index import ClusterIndex
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES
 from tests.bayplan.assess.clusters import Recorded, RolledOut, assessed
+from tests.bayplan.assess.drawn_clusters import NODES, App, Site, assess
 from tests.bayplan.assess.saved_workload import (
     CLAIM,
     MAIN,
@@ -147,6 +148,15 @@ def test_a_policy_without_surges_is_told_to_enable_them():
     found = row(policy_with({"surge": {"enabled": False}}))
 
     assert found["change"] == "To let it move: set eviction.surge.enabled: true"
+
+
+def test_an_owner_who_has_said_no_is_not_told_to_annotate():
+    site = Site(NODES, [App("app", NODES, tag="latest", annotations={MOVE_FOR_LOAD: "false"})])
+
+    (found,) = assess(site).workloads
+
+    assert found.why == f'kept by floating image tags; its owner has chosen {MOVE_FOR_LOAD}: "false"'
+    assert (found.change, found.otherwise) == ("", "Nothing to do: Bayplan leaves it in place")
 
 
 def test_a_workload_that_only_its_node_accepts_says_so():
