@@ -16,15 +16,14 @@ def _above_threshold(data: dict[str, Any]) -> float:
 class Buoyancy(Section):
     """When a node is overloaded, and when pods move off it.
 
-    The thresholds apply to all resources alike. They are spare capacity, which is 1 minus the load: `0.1` means a load
-    of 90%, and `0` a load of 100%.
+    The thresholds are spare capacity, which is 1 minus the load: `0.1` means a load of 90%.
     """
 
     filter_below: Number = Field(
         default=0.1,  # the paper's value
         le=1,
         description="A node with less spare capacity is overloaded. Bayplan moves no pod to it, and the extender "
-        "keeps new pods off it. Its own pods stay.",
+        "keeps new pods off it.",
     )
     deschedule_below: Number = Field(
         default=0.0,  # only when demand exceeds capacity

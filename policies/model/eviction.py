@@ -90,7 +90,7 @@ class CoolDown(Section):
         description="How long Bayplan waits before it moves a pod of the same workload off the same node again.",
     )
     factor: Number = Field(default=2.0, ge=1, description="Multiplies that wait after each move that did not help.")
-    max: Seconds = Field(default=86400.0, description="The longest wait. It also ends the block `moved-in-vain`.")
+    max: Seconds = Field(default=86400.0, description="The longest wait.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject a `max` shorter than `initial`."""
@@ -260,7 +260,8 @@ class Eviction(Section):
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,  # low, because a move takes minutes to show its effect
         description="How many pods Bayplan may evict in a given time. Plans, the rule `evenOut` and fixes that start "
-        "the new pod first have their own rate limits, but a limit that you make stricter here binds them too.",
+        "the new pod first have their own rate limits. A limit that you make stricter here binds them too, except for "
+        "consolidation.",
     )
     victims_per_node: int = Field(
         default=1,  # the next pod is chosen on fresh samples
@@ -311,8 +312,8 @@ class Eviction(Section):
     )
     max_breached_share: Share = Field(
         default=0.5,
-        description="If a larger share of a workload's replicas misses an objective, placement is not the cause, and "
-        "the rule `soft-slo` moves none. This applies from three measured replicas on.",
+        description="If a larger share of three or more replicas misses an objective, placement is not the cause, and "
+        "the rule `soft-slo` moves none.",
     )
     fall_back: Literal["next", "none"] = Field(
         default="next",  # one protected pod must not keep a node overloaded

@@ -380,8 +380,8 @@ class Plan(Section):
     )
     before_preemption: Seconds = Field(
         default=0.0,
-        description="Delays a pod's preemption by this long, so that a plan can make room instead. Without a plan, "
-        "kube-scheduler may take 5.5 minutes to try again. System-critical pods are not delayed.",
+        description="Delays the preemption for a pod that is not system-critical, so that a plan can make room "
+        "instead. Without a plan, kube-scheduler may take 5.5 minutes to try again.",
     )
     realise_within: Seconds = Field(
         default=30.0,  # covers the controllers' back-off

@@ -109,7 +109,7 @@ def _contradict(requirements: Iterable[Requirement]) -> bool:
 class Scheduler(Section):
     """Settings of kube-scheduler that decide where a pod fits.
 
-    Bayplan cannot read them from the API, so repeat them here.
+    The API does not show them, so repeat them here.
     """
 
     ignored_resources: tuple[ExtendedResource, ...] = Field(

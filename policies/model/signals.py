@@ -55,7 +55,7 @@ class Prometheus(Section):
     selector: Matchers | None = Field(
         default=None,
         description='Selects this cluster\'s series if the server holds several clusters, such as `cluster="prod-eu"`. '
-        "Bayplan stops moving pods if it finds a name in several clusters.",
+        "No rule moves a pod while Bayplan finds a name in several clusters.",
         examples=['cluster="prod-eu"'],
     )
     timeout: Seconds = Field(
@@ -143,8 +143,8 @@ class ResourceSignal(Section):
     )
     cache: Query | None = Field(
         default=None,
-        description="With `nodePer`, the bytes of page cache in the pods' working set. They are no part of "
-        "the load. Without this query, only a rising working set moves a pod.",
+        description="With `nodePer`, the bytes of page cache to take off the pods' working set. Without this query, "
+        "only a rising working set moves a pod.",
     )
     pressure: Query | None = Field(
         default=None, description="The node's CPU pressure (PSI `some`, 0 to 1), which Bayplan adds to the load."

@@ -50,9 +50,9 @@ VETOES: Final = (
 REVISION: Final = "deployment.kubernetes.io/revision"
 # On the nodes that consolidation has closed or opened again; see `handover.py`.
 CLOSED_BY: Final = "bayplan.dev/closed-by"
-"""On a node that is tainted for removal: the installation that tainted it."""
+"""On a node: the installation that has tainted it for removal."""
 CLOSED_UNTIL: Final = "bayplan.dev/closed-until"
-"""On a node that is tainted for removal: when Bayplan removes the taint again."""
+"""On a node: when Bayplan will remove its taint."""
 OPENED_AT: Final = "bayplan.dev/opened-at"
 """On a node: when Bayplan removed its taint."""
 OPENED_BECAUSE: Final = "bayplan.dev/opened-because"

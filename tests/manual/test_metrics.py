@@ -17,12 +17,17 @@ EVENTS = {name: reason for name, reason in vars(event_reasons).items() if name.i
 METRIC_NAME = r'"(bayplan_(?:descheduler|extender|webhook|eviction)\w*)"'
 
 
+def listed_type(name):
+    (marked,) = re.findall(rf"\* \*\*`{name}`\*\*(?: \((\w+))?", PAGE)
+    return marked or ("counter" if name.endswith("_total") else "gauge")
+
+
 def test_every_exported_metric_is_listed_with_its_type():
     metrics = [metric for of_service in metrics_by_service().values() for metric in of_service]
     own = [(metric.name, metric.type) for metric in metrics if metric.name.startswith("bayplan_")]
 
     assert len(own) > 80
-    assert [name for name, kind in own if f"* **`{name}`** ({kind}" not in PAGE] == []
+    assert [(name, kind) for name, kind in own if listed_type(name) != kind] == []
 
 
 def test_every_metric_that_the_source_names_is_listed():

@@ -15,7 +15,7 @@ from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
 
 PAGE = policy_page.render()
-ROW = re.compile(r"^\| `([^`]+)` \(.*?\) \| (.*?) \| ", re.MULTILINE)
+ROW = re.compile(r"^\| `([^`]+)`(?: \(.*?\))? \| (.*?) \| ", re.MULTILINE)
 CELLS = dict(ROW.findall(PAGE))
 BLOCKS = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
 LONG_VALUES = dict(re.findall(r"The value of `(.*?)`:\n\n```yaml\n(.*?)```", PAGE, re.DOTALL))
@@ -52,7 +52,7 @@ def shown_value(path):
         value, _, names = part.removeprefix("else ").partition(" for ")
         if not names or path[2] in names.split(", "):
             return value
-    raise AssertionError(cell)
+    return "not set"
 
 
 def with_preset(patch):

@@ -19,16 +19,12 @@ _INTRODUCTION: Final = """\
 These are the values of Bayplan's Helm chart. Keep yours in one file, `values.yaml`. Most installations need only a few:
 
 ```yaml
-preset: recommended-v2
-layout: webhook
+image: {registry: registry.example/team}
 enforce: [shop]
 ```
 
-`bayplan assess --write-values values.yaml` writes that file for your cluster. After each change, apply it:
-
-```console
-$ helm upgrade bayplan deploy/chart -n bayplan-system -f values.yaml
-```
+`bayplan assess --write-values values.yaml` writes that file for your cluster. \
+[Configure Bayplan](../setup/configure.md) says how to apply a change.
 
 Helm rejects unknown keys and wrong values. Where a switch has the default `null`, the preset decides, and `true` or
 `false` overrides it. The settings under `policy` are in [Policy and rules](policy.md).

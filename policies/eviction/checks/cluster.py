@@ -40,7 +40,7 @@ POLICY_REJECTED: Final = "policy-rejected"
 def check_policy_rejected(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The newest policy is invalid, empty or unreadable, so Bayplan evicts nothing.
 
-    What to do: Run `bayplan doctor` to see the error, and correct the policy.
+    What to do: Run `bayplan doctor` to see the error.
 
     The rejected policy may contain new protections. The extender keeps using the last valid policy.
     """

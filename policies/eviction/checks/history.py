@@ -56,7 +56,7 @@ _DOUBLINGS: Final = 30  # caps the exponent; the longest cool-down is reached mu
 def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The API server rejected the last eviction of this pod.
 
-    Bayplan retries less and less often.
+    Bayplan retries after one minute, and doubles the wait each time.
 
     What to do: Read the answer in `kubectl -n bayplan-system get evictionrecords -o wide`.
 

@@ -261,7 +261,7 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
     A value that Bayplan cannot read, such as `"False"` or an empty one, also protects the pod. Bayplan reads the
     annotations of Deployments, StatefulSets and ReplicaSets. For other workloads, annotate the pod template.
 
-    What to do: Ask its owner whether it can be removed.
+    What to do: Ask whoever set the annotation whether it can go.
 
     A `safe-to-evict-local-volumes` that is no list of volume names protects too. `eviction.deschedulerAnnotations` can
     weaken `prefer-no-eviction`, and let `evict` override `local-storage`, `claims` and `ready-floor`. Cluster

@@ -29,16 +29,14 @@ Priority = Annotated[int | str, BeforeValidator(_priority)]
 class RuleNamespaces(Section):
     """Namespaces, by name."""
 
-    include: tuple[Namespace, ...] = Field(default=(), description="Only pods in these namespaces. Empty means all.")
+    include: tuple[Namespace, ...] = Field(default=(), description="Only pods in these namespaces.")
     exclude: tuple[Namespace, ...] = Field(default=(), description="No pods in these namespaces.")
 
 
 class OwnerKinds(Section):
     """Kinds of a pod's controller or workload, such as `ReplicaSet` or `Deployment`."""
 
-    include: tuple[KindName, ...] = Field(
-        default=(), description="Only pods with such an owner, such as `Deployment`. Empty means all."
-    )
+    include: tuple[KindName, ...] = Field(default=(), description="Only pods with such an owner, such as `Deployment`.")
     exclude: tuple[KindName, ...] = Field(default=(), description="No pods with such an owner.")
 
 
@@ -88,7 +86,7 @@ class RuleSettings(Section):
         default=(), description="Rate limits for this rule, in addition to `eviction.limits`."
     )
     windows: tuple[TimeWindow, ...] = Field(
-        default=(), description="Maintenance windows: the rule evicts only at these times. Empty means always."
+        default=(), description="Maintenance windows: the rule evicts only at these times."
     )
     without_destination: Flag = Field(
         default=False,

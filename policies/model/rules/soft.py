@@ -63,7 +63,7 @@ class PreferNoScheduleRule(RuleSettings):
     must_last: ClassVar[bool] = True
 
     type: Literal["preferNoSchedule"] = "preferNoSchedule"
-    included_taints: tuple[TaintName, ...] = Field(default=(), description="Only these taints count. Empty means all.")
+    included_taints: tuple[TaintName, ...] = Field(default=(), description="Only these taints count.")
     excluded_taints: tuple[TaintName, ...] = Field(default=(), description="These taints do not count.")
 
 

@@ -51,7 +51,7 @@ class TooManyRestarts(RuleSettings):
         description="How many restarts are too many, summed over the pod's containers and its whole life.",
     )
     states: tuple[Literal["Running", "CrashLoopBackOff"], ...] = Field(
-        default=(), description="Only pods in one of these states. Empty means any."
+        default=(), description="Only pods in one of these states."
     )
     include_init_containers: Flag = Field(default=False, description="Counts init containers and sidecars too.")
 
@@ -68,10 +68,10 @@ class FailedPods(RuleSettings):
     older_than: Seconds = Field(default=3600.0, description="Only pods that are at least this old.")
     reasons: tuple[str, ...] = Field(
         default=(),
-        description="Only if the pod or a container has one of these reasons, such as `Evicted`. Empty means any.",
+        description="Only if the pod or a container has one of these reasons, such as `Evicted`.",
     )
     exit_codes: tuple[ExitCode, ...] = Field(
-        default=(), description="Only if a container ended with one of these codes. Empty means any."
+        default=(), description="Only if a container ended with one of these codes."
     )
     include_init_containers: Flag = Field(default=False, description="Looks at init containers too.")
 
@@ -79,11 +79,11 @@ class FailedPods(RuleSettings):
 class PodConditionMatch(Section):
     """Matches a condition of a pod. For a Ready pod, Bayplan keeps only the condition `Ready`."""
 
-    type: str = Field(default="", description="The condition's type. Empty means any.")
+    type: str = Field(default="", description="The condition's type.")
     status: Annotated[Literal["", "True", "False", "Unknown"], BeforeValidator(condition_status)] = Field(
-        default="", description="Its status. Empty means any."
+        default="", description="Its status."
     )
-    reason: str = Field(default="", description="Its reason. Empty means any.")
+    reason: str = Field(default="", description="Its reason.")
     lasting: Seconds = Field(default=0.0, description="How long it must have been unchanged.")
 
     def conflicts(self) -> Iterator[Remark]:

@@ -34,7 +34,7 @@ class NodeTaintsRule(RuleSettings):
 
     type: Literal["nodeTaints"] = "nodeTaints"
     included_taints: tuple[TaintName, ...] = Field(
-        default=(), description="Only these taints count, each as `key` or `key=value`. Empty means all."
+        default=(), description="Only these taints count, each as `key` or `key=value`."
     )
     excluded_taints: tuple[TaintName, ...] = Field(default=(), description="These taints do not count.")
 

@@ -38,7 +38,7 @@ TimeOfDay = Annotated[str, BeforeValidator(_time_of_day)]
 class TimeWindow(Section):
     """A weekly time window. It runs into the next day unless `end` is after `start`."""
 
-    days: tuple[Day, ...] = Field(default=(), description="The days on which the window opens. Empty means all.")
+    days: tuple[Day, ...] = Field(default=(), description="The days on which the window opens.")
     start: TimeOfDay = Field(default="00:00", description="When the window opens.")
     end: TimeOfDay = Field(
         default="00:00", description="When it closes: on the next day, unless `end` is after `start`."

@@ -11,7 +11,7 @@ from sources.kube.custom_resources import reports_path
 from sources.kube.listing import WatchedKind, by_name
 
 AVOIDED_NODES: Final = "bayplan.dev/avoided-nodes"
-"""On the DeschedulerReport in the layout `webhook`: the nodes that a service's new pods avoid, and for how many."""
+"""On the DeschedulerReport: the nodes that the webhook tells a service's new pods to avoid, and for how many."""
 _VALID_FOR: Final = 600.0  # seconds; outlasts a change of leader, but not a descheduler that is down
 _MOST_BYTES: Final = 32 * 1024
 

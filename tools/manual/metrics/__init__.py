@@ -34,8 +34,9 @@ Metrics with the label `node` cover the 100 busiest nodes. An unknown value has 
 _ALERTS: Final = """\
 ## Alerts
 
-The chart's value `monitoring.prometheusRule.enabled` installs these alerts. Whichever fires, \
-run `bayplan doctor` first.
+The chart's value `monitoring.prometheusRule.enabled` installs these alerts. \
+Whichever fires, run `bayplan doctor` first. \
+In the layout `webhook`, those about metrics and the policy watch the descheduler in place of the extender.
 """
 _EVENTS: Final = """\
 ## Events
@@ -69,7 +70,7 @@ def render() -> str:
 
 def _metrics() -> Iterator[str]:
     yield "## Prometheus metrics"
-    yield "The brackets give each metric's type, and then its labels."
+    yield "Labels are in brackets. A name that ends in `_total` is a counter. The others are gauges, unless marked."
     listed: set[str] = set()
     for service, metrics in metrics_by_service().items():
         yield f"### Metrics of the {service}"
@@ -82,5 +83,6 @@ def _metrics() -> Iterator[str]:
 
 def _item(metric: ExportedMetric) -> str:
     labels = ", ".join(f"`{label}`" for label in metric.labels)
-    details = f"{metric.type}; {labels}" if labels else metric.type
-    return f"* **`{metric.name}`** ({details}): {metric.help}"
+    usual_type = "counter" if metric.name.endswith("_total") else "gauge"
+    details = "; ".join(filter(None, ["" if metric.type == usual_type else metric.type, labels]))
+    return f"* **`{metric.name}`**{f' ({details})' if details else ''}: {metric.help}"

@@ -2,9 +2,10 @@
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Final
 
-from manual.descriptions import as_list, described_constants, source_files
+from manual.descriptions import Description, as_list, described_constants, source_files
 
 _SERVICES: Final = tuple(
     f"{package}/**/*.py" for package in ("policies", "descheduler", "extender", "webhook", "sources")
@@ -32,6 +33,19 @@ def sections() -> Iterator[str]:
     yield as_list([key for key in described if key.meaning.startswith(_SET_BY_USERS)])
     yield "Bayplan also respects [the opt-out annotations of other tools](reasons.md#veto)."
     yield "### Those that Bayplan writes"
-    yield as_list([key for key in described if not key.meaning.startswith(_SET_BY_USERS)])
+    yield from _by_place([key for key in described if not key.meaning.startswith(_SET_BY_USERS)])
     notes = ", ".join(f"`{key}`" for key in _OF_THE_CHART)
     yield f"The chart also keeps notes for its next upgrade on the ConfigMap `bayplan-policy`: {notes}."
+
+
+def _by_place(keys: list[Description]) -> Iterator[str]:
+    """Yield a list for each place that several docstrings begin with, as in "On a node: ", and then the other keys."""
+    by_place: dict[str, list[Description]] = {}
+    for key in keys:
+        by_place.setdefault(key.meaning.partition(": ")[0], []).append(key)
+    for place, listed in by_place.items():
+        if len(listed) > 1:
+            yield f"{place}:"
+            yield as_list([replace(key, meaning=key.meaning.removeprefix(f"{place}: ")) for key in listed])
+    yield "Elsewhere:"
+    yield as_list([listed[0] for listed in by_place.values() if len(listed) == 1])

@@ -29,6 +29,7 @@ _SUBSECTIONS: Final = {
 }
 # The settings whose value another page lists.
 _LISTED_ELSEWHERE: Final = {"eviction.discardEmptyDirs.matching": "[a list](reasons.md#scratch-volumes-emptydir)"}
+_EVIDENT_TYPES: Final = frozenset({"boolean", "duration", "integer", "list", "map", "share", "text"})  # from a value
 _HEADINGS: Final = ("setting", "value", "meaning")
 
 
@@ -112,8 +113,12 @@ def _table(settings: Iterable[Setting]) -> Iterator[str]:
     rows = []
     long_values: list[str] = []
     for setting in settings:
-        name = f"`{setting.path}` ({type_text(setting.schema)})"
-        rows.append((name, _value_cell(setting), setting.schema["description"]))
+        kind, value = type_text(setting.schema), _value_cell(setting)
+        is_evident = kind in _EVIDENT_TYPES and value.startswith("`")
+        name = f"`{setting.path}`" if is_evident else f"`{setting.path}` ({kind})"
+        is_repeated = setting.path.startswith("plan.eviction.coolDown.")
+        meaning = f"As `{setting.path.removeprefix('plan.')}`." if is_repeated else setting.schema["description"]
+        rows.append((name, value, meaning))
         if _is_long(setting.value) and setting.path not in _LISTED_ELSEWHERE:
             long_values += _long_value(setting)
     if rows:
@@ -144,7 +149,8 @@ def _values_by_name(setting: Setting) -> str:
     for name, value in setting.by_name.items():
         names_by_value.setdefault(_value_text(value, setting.schema), []).append(name)
     differing = [f"{value} for {', '.join(names)}" for value, names in names_by_value.items() if value != default]
-    return "; ".join([*differing, f"else {default}"]) if differing else default
+    otherwise = [f"else {default}"] if setting.default is not None else []
+    return "; ".join([*differing, *otherwise]) if differing else default
 
 
 def _value_text(value: object, field: Schema) -> str:

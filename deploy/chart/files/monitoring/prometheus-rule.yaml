@@ -35,7 +35,7 @@ spec:
       labels: {severity: warning}
       expr: sum by (resource) (bayplan_extender_signal_nodes{state!="fresh"}) > 0.2 * sum by (resource) (bayplan_extender_signal_nodes)
       for: 15m
-    # What to do: Run `bayplan doctor` to see the error, and correct the policy.
+    # What to do: Run `bayplan doctor` to see the error.
     - alert: BayplanPolicyRejected
       annotations: {summary: "The policy is invalid: evictions have stopped and the extender keeps the old policy; see /readyz"}
       labels: {severity: warning}
