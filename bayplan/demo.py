@@ -33,7 +33,7 @@ from simulator.story import scenario
 from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import GroundTruth
 from simulator.story.results import minutes, overloaded_minutes, picture, scenario_assertions
-from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, STEP, ScenarioFrame, ScenarioRun
+from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, ScenarioFrame, ScenarioRun
 from simulator.trials.comparison import format_elapsed
 from sources.output_files import write_whole
 
@@ -46,6 +46,7 @@ _PAGE_TITLE: Final = "Demo: 12 nodes over 20 minutes"
 _PAGE_NOTES: Final = (
     "The cluster and its load are simulated. The extender, descheduler and solver are the real code.",
     "Nodes and services are shown as Bayplan measures them, with noise and lag. The totals have the true latency.",
+    "A trouble that no measurement shows is listed with its true value.",
 )
 _NEXT_STEPS: Final = """\
 Next steps:
@@ -208,5 +209,4 @@ def _show_tables(frames: Iterable[ScenarioFrame], title: str, out: Console) -> N
 
 
 def _timestamped_events(frame: ScenarioFrame) -> list[str]:
-    times = (frame.moment.at - STEP if index < frame.injected else frame.moment.at for index in range(len(frame.news)))
-    return [f"{format_elapsed(at):>5}  {line}" for at, line in zip(times, frame.news, strict=True)]
+    return [f"{format_elapsed(at):>5}  {line}" for at, line in frame.news]

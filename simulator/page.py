@@ -19,15 +19,14 @@ from simulator.cluster import SimulatedCluster
 from simulator.kube.server import NonBlockingApi
 from simulator.prometheus import InProcessSlacks, extender_reader
 from simulator.services import OWN, policy_file
+from simulator.true_troubles import TrueTroubles
 from sources.kube.informers import ClusterWatch, WatchSettings
 from sources.output_files import write_whole
 from sources.signals.reader import Inventory
 
 MAX_FRAMES: Final = 500
 MAX_NODE_ROWS: Final = 200_000  # in all frames of a run: about 20 MB
-_ROWS_PER_SERVICE: Final = 4  # by size
-# an eviction's id, and the fields that change after it is recorded
-_OUTCOME_KEYS: Final = ("id", "kind", "answer", "outcome")
+_ROWS_PER_SERVICE: Final = 4  # by size; the same goes for a line that needs attention
 
 
 class PageRecorder:
@@ -44,15 +43,17 @@ class PageRecorder:
         self._name = name
         self._start = cluster.clock.now()
         self._installed = cluster.extender is not None or bool(cluster.steering)
-        self._replica = _PassiveReplica(cluster, _measuring_policy(cluster, policy))
+        compiled = _measuring_policy(cluster, policy)
+        self._replica = _PassiveReplica(cluster, compiled)
+        self._truth = TrueTroubles(cluster, compiled.policy, installed=self._installed)
         self._reader = FrameReader(self._replica.memory, holds=self._replica.holds)
         self._frames: dict[int, Json] = {}  # keyed by capture number
         self._stride = 1
         self._summaries: list[Json] = []
-        self._decisions: dict[str, Json] = {}
+        self._decisions: dict[str, Json] = {}  # the last state of each, since records expire
         self._pods = _VersionedRows()
         self._plans = _VersionedRows()
-        self._outcomes = _VersionedRows()
+        self._moves = _VersionedRows()
         self._findings = _VersionedRows()
 
     def capture(self, events: Iterable[str] = ()) -> None:
@@ -62,20 +63,18 @@ class PageRecorder:
         began = self._summaries[-1]["at"] if self._summaries else self._start
         self._replica.sync()
         frame = self._reader.frame(now=now, warnings=self._warnings())
-        # This replica's policy is not the descheduler's, and a recording has nothing to wait for.
-        del frame["waiting"]
+        if not self._installed:
+            frame["waiting"] = []
+        self._truth.add_to(frame)
         for text in events:
             key = f"event/{len(self._decisions)}"
             self._decisions[key] = {"id": key, "kind": "event", "at": began, "reason": _encodable(text)}
         self._decisions |= {decision["id"]: decision for decision in frame.pop("decisions")}
-        evictions = (decision for decision in self._decisions.values() if "outcome" in decision)
-        outcomes = {eviction["id"]: {key: eviction[key] for key in _OUTCOME_KEYS} for eviction in evictions}
-        self._outcomes.update(outcomes, now)
+        self._moves.update({key: decision for key, decision in self._decisions.items() if "outcome" in decision}, now)
         self._plans.update({plan["id"]: plan for plan in frame.pop("plans")}, now)
         finding = frame["consolidation"].pop("finding")
         self._findings.update({"": finding} if finding else {}, now)
         self._pods.update({pod.uid: describe_pod(pod) for pod in self._reader.pods()}, now)
-        # Count from all decisions seen so far, because eviction records expire and a run's totals must not decrease.
         kinds = Counter(decision["kind"] for decision in self._decisions.values())
         frame["summary"] |= {"evicted": kinds["evicted"] + kinds["moved"], "observed": kinds["observed"]}
         self._keep(frame)
@@ -93,8 +92,8 @@ class PageRecorder:
             "installed": self._installed,
             "frames": [*self._frames.values()],
             "summaries": self._summaries,
-            "decisions": [*self._decisions.values()],
-            "outcomes": self._outcomes.versions,
+            "decisions": [decision for decision in self._decisions.values() if "outcome" not in decision],
+            "moves": self._moves.versions,
             "plans": self._plans.versions,
             "findings": self._findings.versions,
             "pods": self._pods.versions,
@@ -107,7 +106,8 @@ class PageRecorder:
 
     def _keep(self, frame: Json) -> None:
         """Drop frames to stay within the limits, keeping the newest frame and evenly spaced earlier ones."""
-        rows = len(frame["nodes"]) + _ROWS_PER_SERVICE * len((frame["objectives"] or {}).get("services", ()))
+        lines = *(frame["objectives"] or {}).get("services", ()), *frame["waiting"], *frame["troubles"]
+        rows = len(frame["nodes"]) + _ROWS_PER_SERVICE * len(lines)
         limit = max(2, min(MAX_FRAMES, MAX_NODE_ROWS // max(1, rows)))
         while sum(number % self._stride == 0 for number in self._frames) >= limit:
             self._stride *= 2

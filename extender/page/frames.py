@@ -13,6 +13,7 @@ from typing import Final, NamedTuple
 from extender.page import timeline
 from extender.page.consolidation import describe_consolidation
 from extender.page.drains import HoldWatch
+from extender.page.outages import describe_outages
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import Json, RefusalLog
 from extender.page.waiting import describe_waits
@@ -93,6 +94,7 @@ class FrameReader:
             "balances": describe_usual_period(daily, now=now, observing=mode == "observe") if daily else [],
             "warnings": [*warnings, *([report.cause] if report.cause_kind == CauseKind.NAMESPACE_STOPPED else ())],
             "waiting": describe_waits(memory, self._each(known), records, now=now),
+            "troubles": describe_outages(self.pods(), self._each(known)),
             "policy": {
                 "hash": compiled.digest,
                 "mode": mode,

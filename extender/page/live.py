@@ -23,7 +23,7 @@ _POD_FILTERS: Final[Mapping[str, Callable[[Pod, str], bool]]] = {
     "node": lambda pod, value: (pod.node or "") == value,
     "workload": lambda pod, value: value.startswith(pod.namespace) and workload_of(pod) == value,
     "name": lambda pod, value: value.endswith(pod.name) and str(pod) == value,
-    "search": lambda pod, value: value in str(pod),
+    "search": lambda pod, value: value.lower() in str(pod),  # Kubernetes names have no capitals
 }
 
 

@@ -2,10 +2,12 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
+from operator import itemgetter
 from typing import Final
 
 from policies.model.loading import load
 from policies.model.presets import DEFAULT_PRESET
+from policies.values.evictions import EvictionRecord
 from policies.values.surges import SurgePhase
 from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw
@@ -18,6 +20,8 @@ from simulator.scenarios.shortfalls import ShortfallMeter
 from simulator.story import observations, scenario
 from simulator.story.observations import BusiestNode, GroundTruth, RecordedMove, ReportedDecision, decisions, move
 from simulator.story.surges import PodSurge
+from sources.kube.custom_resources import decode_plan, decode_record
+from sources.kube.decode.fields import unix_seconds_or_none
 
 SCENARIO_WARM_UP: Final = 360.0  # pods must have been Ready for five minutes before the shipped policy moves them
 SCENARIO_DURATION: Final = 1200.0
@@ -28,17 +32,15 @@ _OVERLOAD_AT: Final = 480.0
 # Safety checks that refuse in every cycle while an eviction is under way; they are not shown.
 _EXPECTED: Final = frozenset({"terminating", "fresh-samples", "in-flight"})
 
+type News = tuple[float, str]  # a time, and a line of output
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ScenarioFrame:
-    """The cluster's state after one step, and the events during that step.
-
-    The first `injected` of the `news` happened at the start of the step.
-    """
+    """The cluster's state after one step, and the events during that step, in seconds into the scenario."""
 
     moment: GroundTruth
-    news: tuple[str, ...]
-    injected: int = 0
+    news: tuple[News, ...]
     busiest: BusiestNode | None = None
 
 
@@ -95,6 +97,7 @@ class ScenarioRun:
         if self.policy is not None:
             self.cluster.install(self.policy, drained=False)
         name = "kube-scheduler alone" if self.policy is None else "with Bayplan"
+        start = self.cluster.clock.now()
         self.recorder = recorder = PageRecorder(self.cluster, name=name, policy=scenario.demo_policy())
         while (at := self.cluster.clock.monotonic() - SCENARIO_WARM_UP) < SCENARIO_DURATION:
             told = tuple(self._act(at, slow, overload))
@@ -102,11 +105,11 @@ class ScenarioRun:
             recorder.capture(told)
             seen = recorder.summary
             told = told if self.frames else (*self._installation(), *told)
+            news = sorted(((when - start, line) for when, line in self._news()), key=itemgetter(0))
             self.frames.append(
                 ScenarioFrame(
                     moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP),
-                    news=(*told, *self._news()),
-                    injected=len(told),
+                    news=(*((at, line) for line in told), *news),
                     busiest=BusiestNode(seen["busiest"], seen["use"], seen["load"]) if seen["busiest"] else None,
                 )
             )
@@ -160,17 +163,18 @@ class ScenarioRun:
 
     # ------------------------------------------------------------------ event log
 
-    def _news(self) -> Iterator[str]:
+    def _news(self) -> Iterator[News]:
+        """Yield what Bayplan has done since the last step, with the Unix times that it has recorded."""
         server = self.cluster.server
-        at = self.cluster.clock.monotonic() - SCENARIO_WARM_UP
         for raw in server.peek("placementplans"):
             yield from self._plan(raw)
         before = {recorded.pod: recorded for recorded in self.moves}
         self.moves = tuple(move(raw) for raw in server.peek("evictionrecords"))
-        for recorded in self.moves:
-            yield from self._move(recorded, before.get(recorded.pod), at)
+        for recorded, raw in zip(self.moves, server.peek("evictionrecords"), strict=True):
+            yield from self._move(recorded, before.get(recorded.pod), decode_record(raw))
         for report in server.peek("deschedulerreports"):
-            yield from self._refusals(decisions(report["status"]))
+            if at := unix_seconds_or_none(report["status"].get("lastRun", {}).get("at")):
+                yield from ((at, line) for line in self._refusals(decisions(report["status"])))
 
     def _refusals(self, found: Iterable[ReportedDecision]) -> Iterator[str]:
         """Record the evictions that checks have newly refused, and yield one line of output per check and node."""
@@ -184,31 +188,36 @@ class ScenarioRun:
             others = f" and {len(more)} more" if more else ""
             yield f"  refused by {check}: {first.pod or 'every pod'}{others} on {where}: {first.why}"
 
-    def _plan(self, raw: Raw) -> Iterator[str]:
+    def _plan(self, raw: Raw) -> Iterator[News]:
         name = raw["metadata"]["name"]
         entries = raw["spec"].get("entries", ())
         if name not in self.plans:
             moved = [entry for entry in entries if entry["action"] == "move"]
             placed = [entry for entry in entries if entry["action"] == "place"]
             ways = ", ".join(f"{entry['pod']} from {entry['source']} to {entry['target']}" for entry in moved)
-            yield f"  plan: move {len(moved)} pods to make room for {len(placed)}: {ways}"
+            line = f"  plan: move {len(moved)} pods to make room for {len(placed)}: {ways}"
+            yield decode_plan(raw).started_at, line
         phase = raw.get("status", {}).get("phase", "")
         if (
             phase in {"Completed", "Aborted", "TimedOut"}
             and self.plans.get(name, {}).get("status", {}).get("phase") != phase
         ):
-            yield f"  plan {phase}: {raw['status'].get('reason', '')}"
+            yield self.cluster.clock.now(), f"  plan {phase}: {raw['status'].get('reason', '')}"
         self.plans[name] = raw
 
-    def _move(self, now: RecordedMove, before: RecordedMove | None, at: float) -> Iterator[str]:
+    def _move(self, now: RecordedMove, before: RecordedMove | None, record: EvictionRecord) -> Iterator[News]:
         if before is None:
-            self.evicted[now.pod] = at
+            self.evicted[now.pod] = self.cluster.clock.monotonic() - SCENARIO_WARM_UP
         if now.rule == "plan":
             return
         if before is None:
             subject = "" if now.pod in now.reason and now.source in now.reason else f"{now.pod} on {now.source}: "
-            yield f"  {'surge started' if now.surge else 'evicted'}: {subject}{now.reason}"
-        elif now.surge == SurgePhase.DONE != before.surge:
-            yield f"  its replacement {now.replacement} is Ready on {now.node}; only now is {now.pod} evicted"
-        elif now.landing == "Moved" != before.landing and not now.surge:
-            yield f"  its replacement {now.replacement} runs on {now.node}"
+            at, what = (record.surge.started_at, "surge started") if record.surge else (record.at, "evicted")
+            yield at, f"  {what}: {subject}{now.reason}"
+        if now.surge == SurgePhase.DONE != (before and before.surge):
+            yield (
+                record.at,
+                f"  its replacement {now.replacement} is Ready on {now.node}; only now is {now.pod} evicted",
+            )
+        elif now.landing == "Moved" != (before and before.landing) and not now.surge:
+            yield self.cluster.clock.now(), f"  its replacement {now.replacement} runs on {now.node}"

@@ -16,6 +16,7 @@ from simulator.story import scenario
 from simulator.story.observations import GroundTruth
 from simulator.story.results import scenario_assertions
 from simulator.story.run import ScenarioRun
+from simulator.trials.comparison import format_elapsed
 from tests.pages import recording_in
 
 
@@ -27,6 +28,19 @@ def words_of(line):
 def readme_sample():
     (sample,) = re.findall(r"(?s)```text\n(.*?)```", (Path(__file__).parents[2] / "README.md").read_text())
     return [words_of(line) for line in sample.splitlines()]
+
+
+def check_page_tells_the_same(run, printed):
+    """Each printed step of a move or a plan is on the page, with the same time and the same reason."""
+    rows = [version["row"] for version in (*run["moves"], *run["plans"])]
+    shown = [(format_elapsed(row["at"] - run["start"]), row["kind"], row["reason"]) for row in rows]
+    for words, kind in {"surge started:": "surging", "its replacement": "moved", "plan:": "plan"}.items():
+        lines = re.findall(rf"(\d+:\d\d) +{words} (.*)", printed)
+        assert lines
+        for time, text in lines:
+            reasons = [reason for *entry, reason in shown if entry == [time, kind]]
+            assert reasons, f"{time} {words}"
+            assert kind != "surging" or text.endswith(tuple(reasons))
 
 
 def test_a_terminal_shows_each_nodes_pods_and_demand():
@@ -51,10 +65,12 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
     assert "signals.resources" not in result.output
     assert "is dropped" not in caplog.text + result.output
     assert file.read_text().startswith("<svg")
-    ends = [run["summaries"][-1] for run in recording_in(tmp_path / "demo.html")["runs"]]
+    runs = recording_in(tmp_path / "demo.html")["runs"]
+    check_page_tells_the_same(runs[0], result.output)
+    ends = [run["summaries"][-1] for run in runs]
     assert [(end["pending"], end["evicted"] > 0, end["load"] <= 0.9, end["missed"]) for end in ends] == [
         (0, True, True, 0),
-        (4, False, False, None),
+        (4, False, False, 1),
     ]
     (row,) = re.findall(r"CPU usage at the end +(\d+)% \+ \d+% pressure +(\d+)%", result.output)
     assert [*map(int, row)] == [int(100 * end["use"] + 0.5) for end in reversed(ends)]
@@ -62,8 +78,8 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
     assert [line for line in readme_sample() if line not in printed] == [], "run `make demo`, and copy its lines"
     again, told = ScenarioRun(scenario.demo_policy()), []
     for frame in again.tell():
-        told += frame.news
-        if any("plan Completed" in line for line in frame.news):
+        told += (line for _, line in frame.news)
+        if any("plan Completed" in line for line in told):
             break
     again.close()
     assert len(told) >= 5
@@ -77,7 +93,7 @@ def test_the_claims_hold_on_other_seeds(seed):
     runs = ScenarioRun(None, seed), ScenarioRun(scenario.demo_policy(), seed)
     for run in runs:
         with closing(run):
-            news = [line for frame in run.tell() for line in frame.news]
+            news = [line for frame in run.tell() for _, line in frame.news]
 
     assert [one.sentence for one in scenario_assertions(*runs) if not one.true] == [], "\n".join(news)
 

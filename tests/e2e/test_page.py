@@ -36,6 +36,7 @@ from simulator.page import PageRecorder
 from simulator.services import policy_file
 from tests.builders import make_node, make_pod
 from tests.e2e.accessibility import assert_accessible
+from tests.e2e.browsing import button, panel, tile, watched_page
 from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
 from tests.policies.placement.cases import make_standing
 from tests.reported_services import EVIDENCE, WEB, WEB_TEXT
@@ -45,7 +46,6 @@ from tests.scenarios.steering.page_process import start_page
 from tests.scenarios.steering.site import SteeredSite
 
 pytestmark = pytest.mark.together
-expect.set_options(timeout=90_000)
 
 ROOT = Path(__file__).parents[2]
 MOVE = PlanEntry(action=PlanAction.MOVE, namespace="shop", pod="frontend-x", uid="x", source="n0", target="n1")
@@ -61,15 +61,8 @@ def browser():
 
 @pytest.fixture
 def page(browser):
-    errors, requests = [], []
-    with browser.new_page() as opened:
-        opened.set_default_timeout(90_000)
-        opened.on("pageerror", lambda error: errors.append(str(error)))
-        opened.on("console", lambda message: errors.append(message.text))
-        opened.on("request", lambda request: requests.append(request.url))
+    with watched_page(browser) as opened:
         yield opened
-        assert [url for url in requests if not url.startswith(opened.url)] == []
-    assert [text for text in errors if not text.startswith("Failed to load resource")] == []
 
 
 @pytest.fixture(scope="module")
@@ -103,18 +96,6 @@ def show(page, tmp_path):
 def memory():
     policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
     return ReplicaState(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
-
-
-def panel(page, name):
-    return page.get_by_role("region", name=name, exact=name in {"Warnings", "Moves"})
-
-
-def tile(page, node):
-    return page.locator(f'.nodes button[value="{node}"]')
-
-
-def button(within, name):
-    return within.get_by_role("button", name=name).first
 
 
 def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
@@ -219,7 +200,7 @@ def test_panels_and_figures_with_nothing_to_say_give_way(page, memory):
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
         expect(page.get_by_role("heading", level=2)).to_have_text(["Nodes"])
-        expect(page.locator("main > *").first).to_have_text("Nothing needs attention.")
+        expect(page.locator("main > *").first).to_contain_text("The policy measures no load.")
         expect(page.get_by_role("main")).to_contain_text("No move was reported as blocked. No rate limit is in use.")
         assert panel(page, "Nodes").bounding_box()["width"] == page.get_by_role("main").bounding_box()["width"]
 
@@ -227,7 +208,7 @@ def test_panels_and_figures_with_nothing_to_say_give_way(page, memory):
 @pytest.mark.parametrize(("width", "scheme"), [(390, "dark"), (1360, "light")])
 def test_the_live_page_opens_with_what_bayplan_is_waiting_for(page, memory, width, scheme):
     memory.cache.nodes["n1"] = make_node("n1")
-    memory.cache.put(make_pod("large", node=None), now=0)
+    memory.cache.put(make_pod("large", node=None, owner=None), now=0)
     waiting = [
         {"kind": "node", "name": "n1", "message": "n1 is overloaded. A pod moves in about 4 min.", "inSeconds": 240},
         {"kind": "pod", "name": "shop/large", "message": f"shop/large is Pending. {MARKUP}", "inSeconds": None},
@@ -254,8 +235,8 @@ def test_a_file_lists_what_needs_attention_then_the_nodes_then_the_totals(page, 
     show(recording)
     expect(panel(page, "Needs attention")).to_contain_text(
         re.compile(
-            r"shop/frontend misses its objective: \S+ [\d,]+ ms against 250"
-            r".*n0 is overloaded: its cpu load is \d+%"
+            r"shop/frontend misses its objective \(\S+ [\d,]+ ms against 250\)\. \w"
+            r".*n0 (is at \d+% CPU|has been overloaded)"
         )
     )
     names = ("Needs attention", "Nodes", "Key figures", "Whole run")
@@ -281,12 +262,9 @@ def test_a_phone_shows_wide_charts_then_nodes_and_moves_and_the_plan_in_words(pa
 
 def test_an_outcome_is_not_shown_before_it_was_known(page, show, recording):
     run = recording["runs"][0]
-    evicted = next(one for one in run["decisions"] if one["kind"] == "evicted")
-    final = evicted | {"outcome": {"landing": "TimedOut"}}
-    show(
-        recording
-        | {"runs": [run | {"decisions": [final], "outcomes": [{"from": run["frames"][-1]["at"], "row": final}]}]}
-    )
+    first, end = run["moves"][0], run["frames"][-1]["at"]
+    final = first["row"] | {"outcome": {"landing": "TimedOut"}}
+    show(recording | {"runs": [run | {"moves": [first | {"until": end}, {"from": end, "row": final}]}]})
     for key, landing in (("End", "TimedOut"), ("ArrowLeft", "Pending")):
         page.get_by_role("slider").press(key)
         button(panel(page, "Moves"), "Evicted").click()
@@ -297,8 +275,8 @@ def test_an_outcome_is_not_shown_before_it_was_known(page, show, recording):
 
 def test_a_node_lists_an_eviction_that_landed_on_it_unexpectedly(page, show, recording):
     run = recording["runs"][0]
-    evicted = next(one for one in run["decisions"] if one["kind"] == "evicted")
-    show(recording | {"runs": [run | {"decisions": [evicted | {"destination": "other"}]}]})
+    evicted = run["moves"][-1]["row"]
+    show(recording | {"runs": [run | {"moves": [{"from": 0, "row": evicted | {"destination": "other"}}]}]})
     tile(page, evicted["outcome"]["node"]).click()
     expect(button(page.get_by_role("dialog"), "Evicted")).to_be_visible()
 

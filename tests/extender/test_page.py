@@ -11,7 +11,7 @@ from policies.model.loading import load
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.evictions import Benefit, EvictionRecord, RecordState, Verdict
 from policies.values.handover import format_time
-from policies.values.pods import CLOSED_UNTIL
+from policies.values.pods import CLOSED_UNTIL, Owner, Phase
 from policies.values.surges import Cause, Surge, SurgePhase
 from sources.kube.decode.fields import rfc3339
 from tests.builders import make_node, make_pod
@@ -69,11 +69,44 @@ def test_pods_are_found_up_to_a_limit_with_pauses_for_webhooks(client, memory, m
         "node": "c",
         "name&value=shop/a": "a",
         "workload&value=shop/b": "b",
+        "search&value=Shop/A": "a",
     }.items():
         assert [pod["name"] for pod in client.get(f"/page/pods?by={query}").json["pods"]] == [f"shop/{name}"]
     assert client.get("/page/pods?by=search&value=sho").json["truncated"]
     assert "expected one of node" in client.get("/page/pods?by=colour").json["error"]
     assert pauses
+
+
+DOWN = "default/web-rs has no Ready pod."
+
+
+def replica(revision, **changes):
+    return {"owner": Owner("ReplicaSet", f"web-{revision}"), "labels": {"pod-template-hash": revision}} | changes
+
+
+@pytest.mark.parametrize(
+    ("pods", "lines"),
+    [
+        ([{"ready": False}], [DOWN]),
+        ([{"node": None}, {"terminating": True}], [DOWN]),
+        ([{"ready": False}, {}, {"ready": False}], []),
+        ([replica("old"), replica("new", ready=False)], []),
+        ([{"ready": False}, {"owner": Owner("StatefulSet", "web-rs")}], [DOWN]),
+        ([{"ready": False, "owner": Owner("Job", "once")}, {"ready": False, "owner": None}], []),
+        (
+            [{"phase": Phase.PENDING, "ready": False}, {}],
+            ["default/pod-0 is Pending on n1, and has not started yet."],
+        ),
+        ([{"node": "shut"}, {"node": "shut", "terminating": True}], ["shut is cordoned, and still has 1 pod."]),
+        ([{"node": "shut", "owner": Owner(kind, "agent")} for kind in ("DaemonSet", "Node")], []),
+    ],
+)
+def test_a_frame_names_outages_pods_that_have_not_started_and_unfinished_drains(client, memory, pods, lines):
+    memory.cache.nodes |= {"n1": make_node("n1"), "shut": make_node("shut", cordoned=True)}
+    for number, changes in enumerate(pods):
+        memory.cache.put(make_pod(f"pod-{number}", **changes), now=0)
+
+    assert [trouble["message"] for trouble in client.get("/page/frame").json["troubles"]] == lines
 
 
 def test_a_refusal_is_one_entry_for_as_long_as_it_repeats(client, memory):

@@ -5,8 +5,9 @@ from contextlib import closing
 import pytest
 
 from policies.values.handover import ConsolidationReport
+from policies.values.pods import LATENCY
 from simulator import page
-from simulator.cluster import SimulatedCluster
+from simulator.cluster import SimulatedCluster, deployment
 from simulator.page import PageRecorder, write_page
 from simulator.services import OWN
 from sources.kube.report.consolidation import encode_consolidation
@@ -27,15 +28,15 @@ def test_a_long_run_is_thinned_evenly_and_keeps_its_last_frame_and_its_decisions
     run = record(cluster, PageRecorder(cluster, name="a"), 10).recording()
 
     assert [round(frame["at"] - run["start"], 3) for frame in run["frames"]] == [15, 75, 135, 150]
-    (evicted,) = (one for one in run["decisions"] if one["kind"] == "evicted")
+    first, *_, last = run["moves"]
+    evicted = last["row"]
+    assert (first["row"]["id"], evicted["kind"]) == (evicted["id"], "evicted")
     assert (evicted["node"], evicted["outcome"]["landing"]) == ("n0", "Moved")
     present = {one["row"]["name"] for one in run["pods"] if "until" not in one}
     assert evicted["pod"] not in present
     assert evicted["outcome"]["pod"] in present
-    first, *_, last = (one for one in run["outcomes"] if one["row"]["id"] == evicted["id"])
     assert first["row"]["outcome"]["landing"] == "Pending"
     assert first["until"] <= last["from"]
-    assert last["row"]["outcome"] == evicted["outcome"]
 
 
 def test_a_cluster_without_bayplan_is_measured_and_not_changed(cluster):
@@ -50,6 +51,15 @@ def test_a_cluster_without_bayplan_is_measured_and_not_changed(cluster):
     assert cluster.server.all("pods") == before
     with pytest.raises(ValueError, match="pass a policy"):
         PageRecorder(cluster, name="a")
+
+
+def test_an_objective_that_the_load_model_cannot_judge_is_not_taken_to_be_met(cluster):
+    cluster.server.put(deployment("cache", namespace="shop", replicas=1, cores=0.1, annotations={LATENCY: "sensitive"}))
+
+    (frame,) = record(cluster, PageRecorder(cluster, name="a", policy=POLICY), 1).recording()["frames"]
+
+    assert frame["warnings"] == ["In this run, nothing measures the objective of shop/cache."]
+    assert frame["summary"]["missed"] is None
 
 
 @pytest.mark.slow

@@ -6,11 +6,12 @@ const PLAY_MS = 250;
 const MAX_TREND = 720; // an hour of refreshes
 
 function Header({ onSearch, children }) {
-  const [dark, setDark] = useState(matchMedia("(prefers-color-scheme: dark)").matches);
-  const toggle = () => {
-    document.documentElement.style.colorScheme = dark ? "light" : "dark";
-    setDark(!dark);
-  };
+  const [scheme, setScheme] = useRemembered("scheme", "");
+  const dark = scheme ? scheme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+  const toggle = () => setScheme(dark ? "light" : "dark");
+  useLayoutEffect(() => {
+    document.documentElement.style.colorScheme = scheme;
+  }, [scheme]);
   const onSubmit = (event) => {
     event.preventDefault();
     onSearch(event.target.elements.text.value.trim());
@@ -20,7 +21,8 @@ function Header({ onSearch, children }) {
     <h1 class="grow">Bayplan <span class="muted">${document.title}</span></h1>
     ${children}
     ${onSearch && html`<form role="search" onSubmit=${onSubmit}>
-      <input class="control" type="search" name="text" required aria-label="Find a node or pod" placeholder="Find a node or pod" />
+      <input class="control" type="search" name="text" required autocapitalize="none"
+        aria-label="Find a node or pod" placeholder="Find a node or pod" />
     </form>`}
     <button class="control" onClick=${toggle}>${dark ? "Light" : "Dark"}</button>
   </header>`;
@@ -56,8 +58,8 @@ function Footer({ notes }) {
 
 /** Draws a frame. `source` has the fields of `View` that depend on where frames come from. */
 function Dashboard({ frame, source, tools, totals, notes = [], installed = true, outdated, children }) {
-  const [trail, setTrail] = useState([]);
-  const open = (kind, id) => setTrail((before) => [...before, { kind, id }]);
+  const [trail, setTrail] = useTrail();
+  const open = (kind, id) => setTrail([...trail, { kind, id }]);
   const nodes = useMemo(() => decodeNodes(frame).sort((a, b) => compareNames(a.name, b.name)), [frame.nodes]);
   const decisions = [...frame.plans, ...frame.decisions].sort((a, b) => a.at - b.at).reverse();
   const { policy, cycle } = frame;
@@ -148,16 +150,13 @@ const rowsAt = (versions, at) =>
 /** The index of the last of a run's frames or summaries up to `offset` seconds after its start. */
 const indexAt = (run, items, offset) => Math.max(0, items.findLastIndex((one) => one.at - run.start <= offset));
 
-/** A whole frame. Decisions are stored once, in their final state, so evictions get the outcome they had then. */
+/** A whole frame. Events and refusals are stored once, and moves once for each state that they were in. */
 function recordedFrame(run, index) {
   const frame = run.frames[index];
-  const outcomes = new Map(rowsAt(run.outcomes, frame.at).map((one) => [one.id, one]));
-  const decisions = run.decisions.filter((one) => one.at <= frame.at).map((one) => ({
-    ...one,
-    until: one.until && Math.min(one.until, frame.at),
-    outcome: one.outcome && { landing: "Pending" },
-    ...outcomes.get(one.id),
-  }));
+  const decisions = run.decisions
+    .filter((decision) => decision.at <= frame.at)
+    .map((decision) => ({ ...decision, until: decision.until && Math.min(decision.until, frame.at) }))
+    .concat(rowsAt(run.moves, frame.at));
   const consolidation = { ...frame.consolidation, finding: rowsAt(run.findings, frame.at)[0] };
   return { ...frame, decisions, consolidation, plans: rowsAt(run.plans, frame.at).sort((a, b) => a.at - b.at) };
 }
@@ -176,7 +175,7 @@ function TimeSlider({ run, index, onChange }) {
     setPlaying(!playing);
   };
   const marks = useMemo(() => {
-    const entries = [...run.decisions, ...run.plans.map((one) => one.row)];
+    const entries = [...run.decisions, ...[...run.moves, ...run.plans].map((version) => version.row)];
     const byFrame = Map.groupBy(entries, (one) => run.frames.findIndex((frame) => frame.at >= one.at));
     return [...byFrame].map(([at, own]) => html`<span style=${{ left: percent(at / (last || 1)) }}>
       ${[...new Set(own.map((one) => KINDS[one.kind].tone))].map((tone) => html`<i class=${tone} />`)}
@@ -211,8 +210,9 @@ function Totals({ runs, description, totals, warnings }) {
 }
 
 function RecordedApp({ runs, notes, description, totals = [], warnings = [] }) {
-  const [run, setRun] = useState(runs[0]);
-  const [offset, setOffset] = useState(Infinity);
+  const [chosen, setChosen] = useRemembered("run", 0);
+  const [offset, setOffset] = useRemembered("offset", Infinity);
+  const run = runs[chosen] ?? runs[0];
   if (!run) return html`<${Header} /><main><${Empty}>Nothing was recorded.<//></main>`;
   const index = indexAt(run, run.frames, offset);
   const frame = recordedFrame(run, index);
@@ -224,11 +224,11 @@ function RecordedApp({ runs, notes, description, totals = [], warnings = [] }) {
     trends: other ? [run.summaries, aligned(other)] : [run.summaries],
     other: other && { name: other.name, summary: other.summaries[indexAt(other, other.summaries, frame.at - run.start)] },
     findPods: async (by, value) => ({
-      pods: rowsAt(run.pods, frame.at).filter((pod) => (by === "search" ? pod.name.includes(value) : pod[by] === value)),
+      pods: rowsAt(run.pods, frame.at).filter((pod) => (by === "search" ? matches(pod.name, value) : pod[by] === value)),
     }),
   };
   const tools = other
-    ? html`<${Switch} label="Run" options=${runs.map((one) => [one, one.name])} value=${run} onChange=${setRun} />`
+    ? html`<${Switch} label="Run" options=${runs.map(({ name }, at) => [at, name])} value=${runs.indexOf(run)} onChange=${setChosen} />`
     : html`<${Badge} tone="neutral">${run.name}<//>`;
   const results = html`<${Totals} runs=${runs} description=${description} totals=${totals} warnings=${warnings} />`;
   return html`<${Dashboard} frame=${frame} source=${source} tools=${tools} totals=${results} notes=${notes} installed=${run.installed}>

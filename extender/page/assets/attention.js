@@ -1,14 +1,18 @@
-// What the page opens with: warnings about Bayplan itself, and the nodes, objectives and pods that need attention.
+// What the page opens with: warnings about Bayplan itself, and whatever needs attention in the cluster.
 
 const CYCLE_OVERDUE = 600; // seconds; five runs of the shipped CronJob
 const STATE_WORDS = { blind: "lacks data", resting: "backing off" };
 
-/** For each kind of entry in `waiting`: its badge, and the dialog that its name opens. */
+/** For each kind of concern: its badge, and the dialog that its name opens. */
 const CONCERNS = {
-  node: { label: "Node", tone: "bad", details: "node" },
-  objective: { label: "Objective", tone: "bad", details: "workload" },
-  pod: { label: "Pending", tone: "warn", details: "pod" },
   policy: { label: "Policy", tone: "accent" },
+  objective: { label: "Objective", tone: "bad", details: "workload" },
+  node: { label: "Node", tone: "bad", details: "node" },
+  outage: { label: "Down", tone: "bad", details: "workload" },
+  delay: { label: "Drain", tone: "warn", details: "pod" },
+  pod: { label: "Pending", tone: "warn", details: "pod" },
+  starting: { label: "Pending", tone: "warn", details: "pod" },
+  unusable: { label: "Node", tone: "warn", details: "node" },
 };
 
 const isHalted = ({ state }) => Boolean(state) && state !== "acting" && state !== "observing";
@@ -43,7 +47,7 @@ function overloadedNodes({ nodes }) {
 function missedObjectives({ objectives, workloads, policy }) {
   const services = objectives?.stale ? [] : (objectives?.services ?? []);
   const findings = new Map();
-  for (const workload of workloads.filter((workload) => workload.below).reverse()) {
+  for (const workload of workloads.filter((workload) => workload.below || workload.slack < 0).reverse()) {
     const slo = sloOf(policy, workload);
     if (slo) findings.set(workload.name, `${indicatorText(slo, workload.slack)} against ${objectiveText(slo)}`);
   }
@@ -59,34 +63,83 @@ function pendingPods({ summary: { pending } }) {
   return pending > 0 ? [{ kind: "pod", name, message, details: "pending" }] : [];
 }
 
-/**
- * The entries of `waiting`, which say what happens next, and then whatever else the frame shows to be wrong.
- * A saved page has no `waiting`, and a live one can see a problem before the descheduler has reported on it.
- */
-function concernsOf(view) {
-  const waiting = view.waiting ?? [];
-  const keyOf = ({ kind, name }) => (kind === "pod" ? kind : `${kind} ${name}`);
-  const explained = new Set(waiting.map(keyOf));
-  const seen = [...missedObjectives(view), ...pendingPods(view), ...overloadedNodes(view)];
-  return [...waiting, ...seen.filter((concern) => !explained.has(keyOf(concern)))];
+function delayedEvictions({ drains }) {
+  return (drains?.open ?? []).filter((hold) => hold.held).map(({ pod, node, workload, state, message }) => ({
+    kind: "delay",
+    name: pod,
+    node,
+    workload: workload?.replace(/^\S+ /, ""),
+    message: `The eviction of ${pod} from ${node} is delayed (${state}): ${message}.`,
+  }));
 }
 
-/** A concern's message, in which the name opens its details. */
-function Concern({ concern }) {
+/**
+ * The entries of `waiting`, which say what happens next, and then whatever else the frame shows to be wrong.
+ * A run without Bayplan has no such entries, and a page can see a problem before the descheduler has reported on it.
+ */
+function concernsOf(view) {
+  const keyOf = ({ kind, name }) => (kind === "pod" ? kind : `${kind} ${name}`);
+  const delays = delayedEvictions(view);
+  const explained = new Set([...view.waiting.map(keyOf), ...delays.map((delay) => `unusable ${delay.node}`)]);
+  const seen = [...missedObjectives(view), ...overloadedNodes(view), ...view.troubles, ...delays, ...pendingPods(view)];
+  const isNew = (concern) => !explained.has(keyOf(concern)) && explained.add(keyOf(concern));
+  return [...view.waiting, ...seen.filter(isNew)];
+}
+
+/** What the page does not know, besides what its warnings say. Trouble may hide there. */
+function gapsOf({ nodes, policy, cycle, objectives, workloads, drains, installed }) {
+  const unmeasured = new Set(workloads.filter((workload) => !workload.measured).map((workload) => workload.name)).size;
+  const services = objectives ? objectives.counts.unmeasured + objectives.counts.disabled : unmeasured;
+  const nodesLacking = nodes.filter((node) => node.leftOut || node.signals === "partial").length;
+  return [
+    installed && cycle.at == null && "The descheduler has not reported.",
+    isHalted(cycle) && `The descheduler's state is “${stateText(cycle)}”.`,
+    objectives?.stale && `Services were last measured ${duration(objectives.age)} ago.`,
+    services > 0 && `The objective of ${plural(services, "service")} is not measured.`,
+    !objectives && policy.slos.length > 0 && !workloads.length && "No objective of the policy is measured.",
+    !policy.resources.length && "The policy measures no load.",
+    nodesLacking > 0 && `The load of ${plural(nodesLacking, "node")} is not fully measured.`,
+    drains?.unreadable && "Delayed evictions could not be read.",
+  ].filter(Boolean);
+}
+
+/** A concern's message, in which the name opens its details, unless it is shown `within` them. */
+function Concern({ concern, within }) {
   const { label, tone, details, name, message } = { ...CONCERNS[concern.kind], ...concern };
-  const start = name && details ? message.indexOf(name) : -1;
+  const start = name && details && name !== within ? message.indexOf(name) : -1;
   const text = start < 0 ? message : [message.slice(0, start), link(details, name), message.slice(start + name.length)];
-  return html`<li class="concern"><${Badge} tone=${tone}>${label}<//><p>${text}</p></li>`;
+  // A move's reason may quote a newer measurement of the same service.
+  const { objectives, time, at } = useContext(View);
+  const isMeasured = concern.kind === "objective" && serviceOf(objectives, name)?.state === "missed";
+  const measured = isMeasured && html` <span class="muted">Measured at ${time(at - objectives.age)}.</span>`;
+  return html`<li class="concern"><${Badge} tone=${tone}>${label}<//><p>${text}${measured}</p></li>`;
+}
+
+/** The concerns about one node, pod or workload, for its dialog. */
+function OwnConcerns({ kind, id }) {
+  const isOwn = (concern) => concern[kind] === id || (CONCERNS[concern.kind].details === kind && concern.name === id);
+  const concerns = concernsOf(useContext(View)).filter(isOwn);
+  return concerns.length > 0 && html`<ul>${concerns.map((concern) => html`<${Concern} concern=${concern} within=${id} />`)}</ul>`;
+}
+
+/** In place of the concerns if there are none. An empty list proves nothing while data is missing. */
+function NoConcerns() {
+  const gaps = gapsOf(useContext(View));
+  return gaps.length > 0
+    ? html`<p class="panel verdict neutral"><b>The page cannot tell whether all is well.</b> ${gaps.join(" ")}</p>`
+    : html`<p class="panel verdict good">
+        <b>Nothing needs attention.</b>${" "}
+        <span class="muted">This covers load, objectives, drains, and the workloads that have pods.</span>
+      </p>`;
 }
 
 function Attention({ outdated }) {
   const view = useContext(View);
   const [warnings, moreWarnings] = useFirst(warningsOf(view), 3);
   const [concerns, moreConcerns] = useFirst(concernsOf(view), 7);
-  const { cycle, nodes, objectives } = view;
+  const { cycle, nodes } = view;
   const paused = cycle.state === "paused";
-  // Without current data an empty list proves nothing, so the page must not call the cluster well.
-  const informed = nodes.length > 0 && !outdated && !isHalted(cycle) && !objectives?.stale;
+  const isQuiet = nodes.length > 0 && !outdated && !paused && !warnings.length && !concerns.length;
   return html`
     ${paused && html`<p class="notice paused" role="status">
       <b>Evictions are paused.</b> Scheduling continues. ${cycle.cause.replace(/^paused/, "Paused")}
@@ -98,5 +151,5 @@ function Attention({ outdated }) {
       <ul>${concerns.map((concern) => html`<${Concern} concern=${concern} />`)}</ul>
       ${moreConcerns}
     <//>`}
-    ${informed && !warnings.length && !concerns.length && html`<p class="panel all-well good">Nothing needs attention.</p>`}`;
+    ${isQuiet && html`<${NoConcerns} />`}`;
 }

@@ -13,6 +13,7 @@ const clamp = (value, low, high) => Math.min(high, Math.max(low, value));
 const count = (value) => value.toLocaleString("en");
 const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 const figure = (value) => (value == null ? UNKNOWN : String(+value.toFixed(3)).replace("-", "−"));
+const matches = (name, text) => name.toLowerCase().includes(text.toLowerCase());
 const percent = (fraction) => `${100 * clamp(fraction, 0, 1)}%`;
 
 /** A fraction as `format_share` prints it: `135%`, or `6.5%` below ten. */
@@ -39,6 +40,25 @@ function localTime(at) {
   const today = date.toDateString() === new Date().toDateString();
   const day = today ? "" : `${date.toLocaleDateString("en", { month: "short", day: "numeric" })} `;
   return day + date.toLocaleTimeString("en-GB");
+}
+
+/** Like `useState`, for a choice that outlasts a reload of this tab. */
+function useRemembered(name, initial) {
+  const key = `${location.pathname} ${name}`;
+  const [value, setValue] = useState(() => withStorage((storage) => JSON.parse(storage.getItem(key))) ?? initial);
+  const remember = (next) => {
+    withStorage((storage) => storage.setItem(key, JSON.stringify(next)));
+    setValue(next);
+  };
+  return [value, remember];
+}
+
+function withStorage(use) {
+  try {
+    return use(sessionStorage);
+  } catch {
+    return null; // the browser forbids storage, so a reload forgets
+  }
 }
 
 /** The first `step` items, and a button that shows more. */

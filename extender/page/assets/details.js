@@ -10,6 +10,9 @@ function Section({ title, head, rows }) {
   return rows.length > 0 && html`<h3>${title}</h3><${Table} head=${head} rows=${rows} />`;
 }
 
+const podsOf = (decision) =>
+  [decision, decision.outcome, ...(decision.others ?? decision.steps ?? [])].flatMap((part) => part?.pod || []);
+
 function RelatedDecisions({ test }) {
   const decisions = useContext(View).decisions.filter(test).sort((a, b) => isRefusal(a) - isRefusal(b));
   return decisions.length > 0 && html`<h3>Decisions</h3><${DecisionList} decisions=${decisions} />`;
@@ -41,7 +44,7 @@ function podIndicator(workloads, policy, { name }) {
 function PodTable({ by, value }) {
   const { workloads, policy } = useContext(View);
   const { pods, truncated, status } = usePods(by, value);
-  if (!pods?.length) return html`<h3>Pods</h3><${Empty}>${status ?? "No pods."}<//>`;
+  if (!pods?.length) return html`<h3>Pods</h3><${Empty}>${status ?? "There are no such pods at this time."}<//>`;
   const rows = pods.toSorted((a, b) => compareNames(a.name, b.name)).map((pod) => [
     link("pod", pod.name),
     (by !== "node" && link("node", pod.node)) || pod.status,
@@ -78,7 +81,7 @@ function NodeDetails({ id }) {
   });
   const newPods = byWebhook(policy) ? "other new pods may be scheduled here" : "new pods go elsewhere if they can";
   const facts = {
-    [node.overloaded ? "Overloaded" : "Avoided"]: node.avoided && `takes no moved pods; ${newPods}`,
+    [node.overloaded ? "Overloaded" : "Avoided"]: view.installed && node.avoided && `takes no moved pods; ${newPods}`,
     Suspect: suspectOf(view.objectives, id)?.message,
     "Load, as moves count it": loadAgainst(node.headroom, policy.descheduleBelow, "descheduleBelow"),
     "Load, as scheduling counts it": !byWebhook(policy) && loadAgainst(node.buoyancy, policy.filterBelow, "filterBelow"),
@@ -109,9 +112,8 @@ function PodDetails({ id }) {
     Scheduler: pod.scheduler,
     Age: duration(at - pod.createdAt),
   };
-  const about = (one) => [one, one.outcome, ...(one.others ?? one.steps ?? [])].some((part) => part?.pod === id);
   return html`${pod ? html`<${Facts} facts=${facts} />` : html`<${Empty}>${status ?? "There is no such pod at this time."}<//>`}
-    <${RelatedDecisions} test=${about} />`;
+    <${RelatedDecisions} test=${(decision) => podsOf(decision).includes(id)} />`;
 }
 
 function WorkloadDetails({ id }) {
@@ -169,10 +171,11 @@ function DecisionDetails({ id }) {
 }
 
 function SearchResults({ id }) {
-  const nodes = useContext(View).nodes.filter((node) => node.name.includes(id));
+  const nodes = useContext(View).nodes.filter((node) => matches(node.name, id));
   const rows = nodes.map((node) => [link("node", node.name), loadText(node)]);
   return html`<div class="wrap"><${Section} title="Nodes" head=${["Node", "Load"]} rows=${rows} /></div>
-    <${PodTable} by="search" value=${id} />`;
+    <${PodTable} by="search" value=${id} />
+    <${RelatedDecisions} test=${(decision) => podsOf(decision).some((pod) => matches(pod, id))} />`;
 }
 
 const DETAILS = {
@@ -185,6 +188,31 @@ const DETAILS = {
   pending: [() => "Pending pods", () => html`<${PodTable} by="node" value="" />`],
 };
 
+/**
+ * The dialogs that led to the open one. They share one entry in the browser's history, so that its Back closes them.
+ * Setting an empty trail leaves that entry.
+ */
+function useTrail() {
+  const [trail, show] = useState(history.state ?? []);
+  const isLeaving = useRef(false); // going back takes a moment, and a second step would leave the page
+  useLayoutEffect(() => {
+    const follow = () => {
+      isLeaving.current = false;
+      show(history.state ?? []);
+    };
+    addEventListener("popstate", follow);
+    return () => removeEventListener("popstate", follow);
+  }, []);
+  const setTrail = (next) => {
+    if (isLeaving.current) return;
+    isLeaving.current = !next.length;
+    if (isLeaving.current) return history.back();
+    history[history.state ? "replaceState" : "pushState"](next, "");
+    show(next);
+  };
+  return [trail, setTrail];
+}
+
 /** Shows the last entry of `trail`. The native dialog traps focus, closes on Escape and gives focus back. */
 function Details({ trail, setTrail }) {
   const dialog = useRef();
@@ -194,18 +222,23 @@ function Details({ trail, setTrail }) {
     if (!dialog.current.open) dialog.current.showModal();
     dialog.current.querySelector("h2").focus();
   }, [trail]);
-  const close = () => {
-    dialog.current.close();
+  useLayoutEffect(() => {
+    const opened = dialog.current;
+    return () => opened.close();
+  }, []);
+  const close = (event) => {
+    event.preventDefault();
     setTrail([]);
   };
   return html`<dialog ref=${dialog} aria-labelledby="details-title" onCancel=${close}
-    onClick=${(event) => event.target === dialog.current && close()}>
+    onClick=${(event) => event.target === dialog.current && close(event)}>
     <div>
       <div class="panel-head">
         <h2 id="details-title" class="grow" tabindex="-1">${title(id)}</h2>
         ${trail.length > 1 && html`<button class="control" onClick=${() => setTrail(trail.slice(0, -1))}>Back</button>`}
         <button class="control" onClick=${close}>Close</button>
       </div>
+      <${OwnConcerns} kind=${kind} id=${id} />
       <${Content} key="${kind}/${id}" id=${id} />
     </div>
   </dialog>`;

@@ -89,11 +89,11 @@ function KeyFigures() {
     },
   ];
   const counts = [
-    objectives && {
+    {
       label: "Slow services",
       field: "missed",
       bad: summary.missed > 0,
-      note: `of ${count(serviceCount(objectives))} with an objective`,
+      note: objectives && `of ${count(serviceCount(objectives))} with an objective`,
     },
     {
       label: html`<${Link} kind="pending" id="Pending pods" />`,
@@ -104,7 +104,7 @@ function KeyFigures() {
     { label: recorded ? "Moves" : "Recent moves", field: "evicted", note: helped > 0 && `${count(helped)} helped` },
     { label: "Would move", field: "observed", note: "only observed, not carried out" },
   ];
-  const telling = [...measurements, ...counts.filter((tile) => tile && wasEverAboveZero(tile.field))];
+  const telling = [...measurements, ...counts.filter((tile) => wasEverAboveZero(tile.field))];
   const tiles = telling.filter((tile) => tile && summary[tile.field] != null);
   return tiles.length > 0 && html`<section class="key-figures" aria-label="Key figures">
     ${tiles.map((tile) => html`<${KeyFigure} key=${tile.field} ...${tile} />`)}

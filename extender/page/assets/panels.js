@@ -52,7 +52,7 @@ const KINDS = {
   moved: { label: "Moved", tone: "accent" },
   evicted: { label: "Evicted", tone: "accent" },
   observed: { label: "Would evict", tone: "accent" },
-  surging: { label: "Starting new pod", tone: "good" },
+  surging: { label: "Starting new pod", tone: "accent" },
   undone: { label: "Rolled back", tone: "warn" },
   unconfirmed: { label: "Unconfirmed", tone: "warn" },
   refused: { label: "Blocked", tone: "warn" },
@@ -69,7 +69,7 @@ function decisionText(one) {
   if (one.kind === "event") return [null, one.reason];
   if (one.kind === "plan") return [planProgress(one), [!one.observing && one.phase, one.reason].filter(Boolean).join(": ")];
   const subject = (one.pod ?? one.workload ?? one.node ?? one.trouble ?? "") + (one.more ? ` and ${one.more} more` : "");
-  if (one.kind === "surging" || one.kind === "undone") return [subject, one.surge];
+  if (one.kind === "undone") return [subject, one.surge];
   if (one.kind !== "refused") return [subject, one.reason];
   return [subject, one.rail ? (one.message?.replace(`${one.pod}: `, "") ?? one.rail) : one.answer];
 }

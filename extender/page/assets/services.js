@@ -21,13 +21,13 @@ function ServiceRow({ service }) {
 }
 
 function ServicesPanel() {
-  const { objectives } = useContext(View);
+  const { objectives, time, at } = useContext(View);
   const [shown, more] = useFirst(objectives?.services ?? [], 4);
   const [suspects, moreSuspects] = useFirst(objectives?.suspects ?? [], 3);
   if (!objectives) return null;
   const { counts, services, stale, age } = objectives;
   const states = Object.entries(counts).filter(([, number]) => number).map(([state, number]) => `${count(number)} ${state}`);
-  return html`<${Panel} title="Services" hint="objectives, by the slowest replica: ${states.join(", ")}">
+  return html`<${Panel} title="Services" hint="objectives, by the slowest replica: ${states.join(", ")} at ${time(at - age)}">
     ${stale && html`<p class="notice">Last measured ${duration(age)} ago.</p>`}
     ${suspects.map((one) => html`<p class="notice">${link("node", one.node)} is suspect: ${one.message}</p>`)}${moreSuspects}
     <ul>${shown.map((one) => html`<${ServiceRow} key=${one.name} service=${one} />`)}</ul>
