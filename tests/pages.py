@@ -2,11 +2,14 @@
 
 import json
 import re
+import signal
+import subprocess
 import threading
 from contextlib import contextmanager
 
 from flask import Flask
 
+from bayplan.exits import Exit
 from extender.http.admin import AdminServer
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
@@ -62,3 +65,14 @@ def served(server):
     finally:
         stop.set()
         thread.join()
+
+
+@contextmanager
+def forwarding(command):
+    """Run `bayplan page` until Ctrl-C; yield the replica and the address that it prints."""
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield re.search(r"/(\S+) is at (\S+)", process.stdout.readline()).groups()
+        finally:
+            process.send_signal(signal.SIGINT)
+    assert process.returncode == Exit.OK

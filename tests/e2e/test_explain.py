@@ -1,10 +1,11 @@
-"""`kubectl bayplan explain` and `status` reach a real extender and Prometheus through a real API server.
+"""`kubectl bayplan explain`, `status` and `page` reach a real extender and Prometheus through a real API server.
 
 The API server refuses to proxy to loopback, so all of it runs in a network namespace of its own.
 """
 
 import json
 import os
+import re
 import subprocess
 import sys
 from contextlib import ExitStack
@@ -12,20 +13,24 @@ from pathlib import Path
 
 import pytest
 import yaml
+from playwright.sync_api import expect
 
 from controlplane import objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
+from launching.browser import chromium
 from launching.cluster_objects import OWN
 from policies.model.loading import load_preset
 from policies.model.presets import preset_names
 from sources.signals.prometheus.narrowing import narrow
 from sources.signals.queries import all_queries
+from tests.e2e.browsing import button, panel, search, watched_page
 from tests.e2e.isolated import POD_IP, Kubelet, Relay, own_network, serving
 from tests.e2e.placing import patient_configuration, resource
 from tests.e2e.serving_pods import add_pod
+from tests.pages import forwarding
 
 
 @pytest.fixture
@@ -73,8 +78,8 @@ def set_up(placing):
     policy["slos"] = [
         {"name": "p99", "selector": {}, "indicator": "max(p99) by (namespace, pod)", "atMost": "1s", "window": "2s"}
     ]
-    closed = ["--diagnostics-access=loopback"]
-    extender = placing.extend(placing.services.extender(policy, kubeconfig=placing.rights(), options=closed))
+    options = ["--diagnostics-access=loopback", "--page"]
+    extender = placing.extend(placing.services.extender(policy, kubeconfig=placing.rights(), options=options))
     placing.schedule(patient_configuration(extender.url))
     names = [pod["metadata"]["name"] for pod in scene.deployment("web", 3, placing.shape())]
     for name, cores in zip(names, (3, 2, 1), strict=True):
@@ -98,6 +103,20 @@ def set_up(placing):
 def read_status(binaries, *options):
     printed = subprocess.check_output([binaries.folder / "kubectl", "bayplan", "status", *options], text=True)
     return " ".join(printed.split())
+
+
+def check_page(scene, *, hot, moved):
+    """Open `bayplan page` while a node is overloaded, a pod is Pending, and a workload has no Ready pod."""
+    scene.create(objects.deployment("down", 1, scene.here(objects.PodShape(annotations=objects.starts_after(3600)))))
+    troubles = (f"{hot} is at 120% CPU", f"{scene.namespace}/large is Pending", f"{scene.namespace}/down has no Ready")
+    command = ["bayplan", "page", "--no-browser"]
+    with forwarding(command) as (_, url), chromium() as browser, watched_page(browser) as page:
+        page.goto(url)
+        for words in troubles:
+            expect(panel(page, "Needs attention")).to_contain_text(words)
+        expect(page.get_by_role("main")).not_to_contain_text(re.compile("Nothing needs attention|web has no Ready"))
+        expect(panel(page, "Moves")).to_contain_text(moved)
+        expect(button(search(page, "LARGE"), f"{scene.namespace}/large")).to_be_visible()
 
 
 def test_explain_answers_through_the_api_server(placing, binaries, stack, monkeypatch):
@@ -156,6 +175,7 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     assert f"{hot} cpu 120%" in seen
     assert "Moves under way: 1" in seen
     assert f"{pod} {hot} -> {cool} buoyancy" in seen
+    check_page(placing.scene, hot=hot, moved=pod)
 
     for name in preset_names():
         for query in all_queries(load_preset(name).policy).values():

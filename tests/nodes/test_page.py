@@ -1,10 +1,9 @@
 """`bayplan page` against the shipped image and chart, through a real API server, kubelet and container runtime."""
 
 import re
-import signal
 import subprocess
 import sys
-from contextlib import closing, contextmanager
+from contextlib import closing
 from http.client import HTTPConnection
 from importlib.metadata import version
 from pathlib import Path
@@ -18,6 +17,7 @@ from controlplane.nodes.node import from_pods
 from launching.browser import chromium
 from tests.e2e.charts import CHART, helm
 from tests.manifests import DEPLOY, NAMESPACE
+from tests.pages import forwarding
 
 pytestmark = pytest.mark.timeout(1800)  # it may have to build the images
 PATIENCE = 180_000  # milliseconds
@@ -51,17 +51,6 @@ def plane(start_cluster):
             kubeconfig=plane.admin_kubeconfig,
         )
         yield plane
-
-
-@contextmanager
-def forwarding(command):
-    """Run the command until Ctrl-C; yield the replica and the address that it prints."""
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
-        try:
-            yield re.search(r"/(\S+) is at (\S+)", process.stdout.readline()).groups()
-        finally:
-            process.send_signal(signal.SIGINT)
-    assert process.returncode == Exit.OK
 
 
 def test_a_viewer_with_the_shipped_role_sees_the_page_and_keeps_it_when_the_replica_ends(plane):
