@@ -7,12 +7,12 @@ from typing import Final
 
 import click
 
-from bayplan.cluster.load import estimates_pressure, measured_scores, reported_users
+from bayplan.cluster.load import estimates_pressure, measured_scores, newest_scores, reported_users
 from bayplan.exits import ClusterUnreachable
 from bayplan.explain.drains import explain_drain
 from bayplan.explain.if_enrolled import explain_if_enrolled
 from bayplan.explain.inputs import Inputs, Json, LiveInputs
-from bayplan.explain.listed import as_judged_in, explain_listing, why_plans_are_shown
+from bayplan.explain.listed import as_judged_in, explain_listing
 from bayplan.explain.namespaced import choose_workload
 from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
@@ -24,9 +24,13 @@ from bayplan.terminal import echo
 from descheduler.reporting.reporter import in_shares, top_users
 from policies.buoyancy.saturation import above
 from policies.eviction.benefit import describe_effect, verdict_of
+from policies.eviction.checks.limits import LIMITS
+from policies.eviction.checks.order import state_under
+from policies.eviction.checks.workload import ROLLOUT
 from policies.eviction.reservations import landed_on
 from policies.explain.evaluation import EvictionCase, EvictionVerdict, judge_eviction
 from policies.explain.rule_reasons import why_not_proposed
+from policies.explain.waiting import why_no_room_is_made
 from policies.explain.what_if import nearest_changes
 from policies.objectives.evaluation import soft_limit
 from policies.objectives.slack import slacks_of
@@ -36,10 +40,12 @@ from policies.rules.analysis import SignalAnalysis, pod_scores
 from policies.rules.load.throttling import limit_troubles
 from policies.scope import PodScope
 from policies.values.cluster import RECORDS
-from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, Verdict
+from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, ObstacleKind, Refusal, Scope, Verdict
+from policies.values.messages import finding_of
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import Traces
+from policies.values.status import State
 from policies.values.steering import STEERED_TO
 from sources.kube.custom_resources import encode_benefit
 from sources.kube.decode.fields import rfc3339
@@ -110,12 +116,18 @@ def _cores(inputs: Inputs, case: EvictionCase, pod: Pod) -> float | None:
     policy = inputs.loaded.policy
     if not pod.limits[CPU] or CPU not in policy.signals.resources or in_shares(policy, CPU):
         return None
-    if (cores := inputs.pod_use(case, [pod], CPU).get(pod.uid)) is not None:
-        return cores
-    users = reported_users(inputs.report, pod.node or "", CPU, pods=[pod], policy=policy, now=case.context.now)
-    if fresh := [float(user["use"]) for user in users if not user["stale"]]:
+    users = _users(inputs, case, [pod], node=pod.node or "", resource=CPU)
+    return next((float(user["use"]) for user in users if not user.get("stale")), None)
+
+
+def _users(inputs: Inputs, case: EvictionCase, pods: Sequence[Pod], *, node: str, resource: str) -> list[Json]:
+    """Return the top users among a node's pods, as measured from here or else by the descheduler."""
+    policy = inputs.loaded.policy
+    users = top_users(pods, inputs.pod_use(case, pods, resource), resource, shares=in_shares(policy, resource))
+    users = users or reported_users(inputs.report, node, resource, pods=pods, policy=policy, now=case.context.now)
+    if users:
         inputs.missing.pop("usage of pods", None)
-    return next(iter(fresh), None)
+    return users
 
 
 def explain_node(inputs: Inputs, name: str) -> Json:
@@ -132,10 +144,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     policy = inputs.loaded.policy
     users = []
     if resource in policy.signals.resources:
-        users = top_users(pods, inputs.pod_use(case, pods, resource), resource, shares=in_shares(policy, resource))
-        users = users or reported_users(inputs.report, name, resource, pods=pods, policy=policy, now=case.context.now)
-        if users:
-            inputs.missing.pop("usage of pods", None)
+        users = _users(inputs, case, pods, node=name, resource=resource)
     answer = _policy(inputs)
     findings = ServiceFindings(inputs, case, scores)
     if policy.plan.consolidation.enabled:
@@ -165,10 +174,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
 
 
 def _latest_scores(case: EvictionCase, node: str) -> dict[str, float]:
-    if case.analysis is None or (row := case.analysis.saturation.row.get(node)) is None:
-        return {}
-    found = zip(case.analysis.saturation.resources, case.analysis.saturation.scores[:, row, -1].tolist(), strict=True)
-    return {resource: score for resource, score in found if math.isfinite(score)}
+    return {} if case.analysis is None else newest_scores(case.analysis.saturation).get(node, {})
 
 
 def _scores_without_evicted(case: EvictionCase, node: str) -> dict[str, float]:
@@ -256,7 +262,14 @@ def _placing(inputs: Inputs, pod: Pod | None, placement: Json | None, case: Evic
 
 def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
     plans = _plans_for(inputs, pod, placement)
-    return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans}
+    policy = inputs.loaded.policy
+    method = []
+    if is_unreserved(pod, policy, PodScope.under(policy, inputs.namespace, observing=True)):
+        rivals = "a pause pod keeps other pods off the node meanwhile"
+        if not policy.plan.keeper:
+            rivals = "another pod may take the room first; set plan.keeper to prevent that"
+        method = ["to make room for it, Bayplan moves only pods whose replacement can start first", rivals]
+    return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans, "method": method}
 
 
 def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
@@ -267,25 +280,17 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
     entries = plan.entries if plan else ()
     placing = next((entry for entry in entries if entry.uid == pod.uid and not entry.disrupts), None)
     if exempt := why_out_of_reach(pod, policy, scope):
-        plans = [f"plans leave it alone: {exempt}"]
-    elif plan and placing:
-        plans = [f"plan {plan.name} ({plan.phase}) makes room: it {placing.reason}"]
-    elif active and active["planned"]:
-        plans = [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
-    else:
-        plans = inputs.planning(pod)
-        if pod.node is None and is_unreserved(pod, policy, scope):
-            rivals = "a pause pod keeps other pods off the node meanwhile"
-            if not policy.plan.keeper:
-                rivals = "another pod may take the room first; set plan.keeper to prevent that"
-            plans.extend(("to make room for it, Bayplan moves only pods whose replacement can start first", rivals))
-        if inputs.controls.pause is not None:
-            plans.append(f"plans are {inputs.controls.pause}")
-        if policy.eviction.paused:
-            plans.append("plans are paused by eviction.paused")
-        if policy.plan.trigger == "off":
-            plans.append("plan.trigger is off, so pending pods do not trigger a plan")
-        plans += filter(None, [why_plans_are_shown(pod, policy)])
+        return [f"plans leave it alone: {exempt}"]
+    if plan and placing:
+        return [f"plan {plan.name} ({plan.phase}) makes room: it {placing.reason}"]
+    if active and active["planned"]:
+        return [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
+    plans = inputs.planning(pod)
+    if pause := inputs.controls.pause or (policy.eviction.paused and "paused by eviction.paused"):
+        plans.append(f"plans are {pause}")
+    # The plan for a snapshot names the namespaces that it needs in `enforce`.
+    if why := why_no_room_is_made(pod, policy, by_enforce=isinstance(inputs, LiveInputs)):
+        plans.append(f"Bayplan will not make room for it: {why}")
     return plans
 
 
@@ -312,15 +317,30 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
             for candidate, rank in verdict.wanted
         ],
         "declined": [
-            {"rule": declined.rule, "trouble": declined.trouble, "why": str(declined.refusal)}
+            {"rule": declined.rule, "trouble": declined.trouble, "why": str(refusal)} | _refusal(refusal, verdict)
             for declined in verdict.declined
+            if (refusal := declined.refusal)
         ],
         "notProposed": [{"rule": rule, "why": why} for rule, why in why_not_proposed(case, pod, verdict)]
         if case.context.policy.rules
         else [],
-        "rails": [{"rail": refusal.check, "message": refusal.message} for refusal in verdict.refusals],
+        "rails": [_refusal(refusal, verdict) for refusal in verdict.refusals],
         "destination": verdict.destination,
         "surge": _surge(case, pod, verdict),
+    }
+
+
+def _refusal(refusal: Refusal, verdict: EvictionVerdict) -> Json:
+    obstacle = refusal.no_surge
+    if obstacle and obstacle.kind is ObstacleKind.BUSY and ROLLOUT in verdict.obstacles:
+        obstacle = None  # it is that rollout
+    is_stop = refusal.scope is Scope.CLUSTER and refusal.check != LIMITS and state_under(refusal) is State.STOPPED
+    return {
+        "rail": refusal.check,
+        "message": refusal.message,
+        "finding": finding_of(refusal.message),
+        "noSurge": obstacle and finding_of(obstacle.message),
+        "stopsAll": is_stop,
     }
 
 

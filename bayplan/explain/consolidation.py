@@ -10,9 +10,10 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.plans.observed import for_consolidation
 from policies.values.cluster import is_closed
-from policies.values.consolidation import Stay, StayReason
+from policies.values.consolidation import Pin, Stay, StayReason
 from policies.values.formatting import format_count
 from policies.values.handover import closed_until, format_time
+from policies.values.messages import finding_of, without_pod_name
 from policies.values.pods import Pod
 from sources.kube.report.consolidation import decode_consolidation
 
@@ -23,14 +24,14 @@ def explain_pin(context: EvictionContext, pod: Pod) -> Json:
     stay = _own_stay(survey, pod.node or "")
     pin = next((pin for pin in stay.pins if pin.uid == pod.uid), None) if stay else None
     if pin is not None:
-        message = f"it pins {pod.node}{'' if pin.lasting else ' for now'}: {pin.check}: {pin.message}"
-        return {"pins": True, "rail": pin.check, "lasting": pin.lasting, "message": message}
+        message = f"it blocks the removal of {pod.node}{'' if pin.lasting else ' for now'}: {pin.message} ({pin.check})"
+        return {"pins": True, "rail": pin.check, "lasting": pin.lasting, "message": message} | _finding(pin)
     if stay is not None and not stay.pins:
         return {"pins": None, "message": f"{pod.node} stays anyway: {stay.message}"}
     why = "it goes with its node" if goes_with_node(pod) else "no safety check keeps it there"
     if pod.uid in survey.by_drain:
         why = "it is left to the autoscaler's drain"
-    return {"pins": False, "message": f"it does not pin {pod.node}: {why}"}
+    return {"pins": False, "message": f"it does not block the removal of {pod.node}: {why}"}
 
 
 def explain_emptying(inputs: Inputs, context: EvictionContext, name: str) -> Json:
@@ -85,7 +86,8 @@ def _from_report(inputs: Inputs, context: EvictionContext, name: str) -> Json:
             # Its pins have just been looked for, but for those that only the search finds.
             if not node.pod or node.reason == NO_DESTINATION or _has_daemon(name, node.pod, context):
                 return _answer(f"it stays: {node.message}", could_go=False) | {"reason": node.reason}
-    return _answer("no pod pins it; `bayplan plan solve --consolidate --live` tells if there is room", could_go=None)
+    advice = "`bayplan plan solve --consolidate --live` tells if there is room"
+    return _answer(f"no pod blocks its removal; {advice}", could_go=None)
 
 
 def _going(moves: int, *, waiting: str = "") -> Json:
@@ -94,9 +96,13 @@ def _going(moves: int, *, waiting: str = "") -> Json:
 
 
 def _staying(stay: Stay) -> Json:
-    message = f"it stays: {format_count(len(stay.pins), 'pod')} {'pins' if len(stay.pins) == 1 else 'pin'} it"
-    found = _answer(message if stay.pins else f"it stays: {stay.message}", could_go=False)
-    return found | {"reason": stay.reason, "pinnedBy": [*map(pin_as_dict, stay.pins)]}
+    why = f"its removal is blocked by {format_count(len(stay.pins), 'pod')}" if stay.pins else stay.message
+    found = _answer(f"it stays: {why}", could_go=False)
+    return found | {"reason": stay.reason, "pinnedBy": [pin_as_dict(pin) | _finding(pin) for pin in stay.pins]}
+
+
+def _finding(pin: Pin) -> Json:
+    return {"finding": without_pod_name(finding_of(pin.message), pin.pod)}
 
 
 def _answer(message: str, *, could_go: bool | None) -> Json:

@@ -2,12 +2,11 @@
 
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import asdict
 
 from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.live_drains import ROOM
 from policies.drains.eligibility import find_drain_halt, is_observed
-from policies.drains.preview import Outcome, kubectl_flags
+from policies.drains.preview import Effect, Outcome, kubectl_flags
 from policies.explain.evaluation import EvictionCase
 from policies.values.pods import Pod
 
@@ -41,10 +40,14 @@ def explain_drain(inputs: Inputs, case: EvictionCase, pods: Sequence[Pod]) -> Js
         "pods": [
             {
                 "pod": str(preview.pod),
-                "withDrains": asdict(preview.held),
-                "withoutDrains": asdict(preview.plain),
+                "withDrains": _effect(preview.held),
+                "withoutDrains": _effect(preview.plain),
                 "kubectlNeeds": [*kubectl_flags(preview.pod)],
             }
             for preview in found
         ],
     }
+
+
+def _effect(effect: Effect) -> Json:
+    return {"outcome": effect.outcome, "message": effect.message, "noSurge": effect.no_surge}

@@ -7,8 +7,6 @@ from policies.explain.evaluation import EvictionCase
 from policies.model.document import path_text
 from policies.model.enforcing import barring_setting, describe_reach
 from policies.model.policy import Policy
-from policies.plans.node_bound_pods import tie_of
-from policies.values.pods import Pod
 
 
 def as_judged_in(case: EvictionCase, namespace: str) -> EvictionCase:
@@ -22,7 +20,10 @@ def explain_listing(policy: Policy, namespace: str | None, *, own_namespace: str
     """Return the key `enforce` of an answer about a namespace's object or about a node."""
     acts = None if namespace is None else namespace != own_namespace and policy.acts_in(namespace)
     message = describe_reach(policy) if namespace is None else _describe(policy, namespace, own_namespace)
-    return {"enforce": {"namespaces": [*policy.enforce], "acts": acts, "message": message}}
+    barred = (
+        namespace is not None and not acts and (namespace == own_namespace or bool(barring_setting(policy, namespace)))
+    )
+    return {"enforce": {"namespaces": [*policy.enforce], "acts": acts, "barred": barred, "message": message}}
 
 
 def _describe(policy: Policy, namespace: str, own_namespace: str) -> str:
@@ -34,14 +35,3 @@ def _describe(policy: Policy, namespace: str, own_namespace: str) -> str:
     if barred := barring_setting(policy, namespace):
         return f"Bayplan moves no pod in {namespace}, which {barred[1]} {path_text(barred[0])}{drains}"
     return f"Bayplan only observes moves in {namespace}: add it to the list enforce to have them made{drains}"
-
-
-def why_plans_are_shown(pod: Pod, policy: Policy) -> str | None:
-    """Return the setting by which a plan for a waiting pod would not be carried out, or None."""
-    if not (policy.acts_in(pod.namespace) or tie_of(pod, policy)):
-        return f"plans for it are only shown while {policy.why_observing(pod.namespace)}"
-    if policy.carries_out_plans:
-        return None
-    if policy.plan.mode == "enforce":
-        return f"plans are only shown while {policy.why_observing()}"
-    return "plans are only shown: plan.mode is observe, which overrides the list enforce"

@@ -1,4 +1,7 @@
-"""Renders an explanation as text: the answer first, then the reasons, then any missing information."""
+"""Renders an explanation as text: the answer first, then the reasons, then any missing information.
+
+Each cause is stated once: see `text/causes.py`.
+"""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -7,19 +10,23 @@ from typing import Final
 from bayplan.cluster.load import describe_load, describe_user
 from bayplan.cluster.policy_choice import Origin
 from bayplan.explain.text import history
+from bayplan.explain.text.causes import StatedCauses
 from bayplan.explain.text.drains import describe_drain, describe_holds
 from bayplan.explain.text.layout import SHOWN, Detail, Json, section
-from bayplan.explain.text.moves import VERDICTS, describe_moving, describe_pods, describe_verdict
+from bayplan.explain.text.moves import describe_moving, describe_pods, describe_verdict, may_move
 from bayplan.explain.text.namespaced import describe_moves, describe_past, describe_state
 from bayplan.explain.text.placement import describe_placement, describe_scores, describe_usage
 from bayplan.explain.text.sparklines import draw_history
 from bayplan.objectives.wording import service_cells
 from bayplan.terminal import columns
 from policies.drains.preview import Outcome
-from policies.values.evictions import RecordState
+from policies.eviction.checks.pod import PROTECTED, SCOPE
+from policies.eviction.checks.workload import SOURCE_NODE
+from policies.explain.next_steps import in_about
 from policies.values.formatting import format_count, format_duration, format_share, name_some
 from policies.values.messages import without_pod_name
 from policies.values.resources import CPU
+from policies.values.status import State
 
 _PODS_OF_NODE: Final = 3
 _AFTER_HOLD: Final = (
@@ -75,23 +82,39 @@ def _within_namespace(answer: Json, most: int | None) -> Iterator[str]:
 
 
 def _policy_lines(answer: Json, detail: Detail) -> Iterator[str]:
-    """Say which policy the answer uses, unless that is the installed one, and whether Bayplan acts."""
+    """Say which policy the answer uses, unless that is the installed one."""
     origin = " ".join(answer["judgedBy"][key] for key in ("origin", "name")).strip()
     if answer["judgedBy"]["origin"] != Origin.INSTALLED:
-        reported = answer.get("reportedMode")
+        reported = answer["reportedMode"]
         actual = f"the descheduler last ran in mode {reported}" if reported else "the cluster's mode is not known"
         yield f"the policy ({origin}) is only tried here; {actual}"
-    if detail.wide or not _has_said_observing(answer):
-        yield answer["enforce"]["message"]
     if detail.wide:
         yield f"policy {answer['policyHash']} ({origin}), mode {answer['mode']}"
 
 
-def _has_said_observing(answer: Json) -> bool:
-    """Return whether a line on what a node waits for already says that Bayplan acts nowhere."""
-    if answer["kind"] != "node" or answer["mode"] != "observe":
-        return False
-    return any("only observes" in wait["message"] for wait in answer.get("waiting", ()))
+def _outlook(answer: Json, stated: StatedCauses) -> Iterator[str]:
+    """Say what happens next and whether Bayplan acts, as far as no section says so."""
+    if answer.get("pending"):  # its section on plans has these
+        stated.add(State.PAUSED)
+    state = answer.get("descheduler", {})
+    if state.get("state") not in {None, State.ACTING, State.OBSERVING} and stated.add(state["state"]):
+        advice = "" if state["state"] in {State.PAUSED, State.RESTING} else "; run `bayplan doctor`"
+        yield f"the descheduler's state is {history.describe_state(state)}{advice}"
+    observes = answer["mode"] == "observe" or answer["enforce"]["acts"] is False
+    if observes:
+        stated.add(State.OBSERVING)
+    says_reach = not (observes and answer.get("pending"))
+    for wait in (wait for wait in answer["waiting"] if wait["kind"] != "pod"):
+        news = [cause for cause in wait["causes"] if stated.add(cause["reason"], cause["pod"])]
+        if news or not wait["causes"]:
+            says_reach &= all(cause["reason"] != State.OBSERVING for cause in wait["causes"])
+            yield (
+                wait["outlook"] if (wait["kind"], wait["name"]) == (answer["kind"], answer["name"]) else wait["message"]
+            )
+        elif wait["inSeconds"] is not None and stated.add("retry"):
+            yield f"Bayplan tries again {in_about(wait['inSeconds'])}."
+    if says_reach:
+        yield answer["enforce"]["message"]
 
 
 def _describe_if_enrolled(eviction: Json) -> list[str]:
@@ -108,66 +131,90 @@ def _describe_if_enrolled(eviction: Json) -> list[str]:
 
 
 def _in_full(answer: Json, detail: Detail) -> Iterator[str]:
-    yield _headline(answer)
-    yield from (wait["message"] for wait in answer.get("waiting", ()))
+    stated = _stated_at_the_top(answer)
+    # These are built first, because they have the fullest account of each cause.
+    findings = [*_findings(answer, detail, stated)]
+    blocked = history.describe_blocked(answer, detail, stated)
+
+    yield _headline(answer, was_blocked=bool(blocked))
+    if answer["kind"] == "node":
+        yield from filter(None, [_wanted_pods(answer)])
     if "mode" in answer:
+        yield from _outlook(answer, stated)
         yield from _policy_lines(answer, detail)
     yield from _describe_if_enrolled(answer.get("eviction") or {})
-    yield from section("Why it is here", describe_moves(answer.get("moves") or _recorded_arrival(answer)))
-    is_node = answer["kind"] == "node"
-    if is_node:
+    records = answer.get("records", ())
+    arrivals = [record for record in records if _is_arrival(record, answer)]
+    # A record says more than the marks that admission leaves on a pod, but those outlast it.
+    why_here = [*history.describe_records(arrivals, detail, stated)] or describe_moves(answer.get("moves", ()))
+    yield from section("Why it is here", why_here)
+    yield from findings
+    yield from section("Blocked in the last cycle", blocked)
+    yield from section("Consolidation", _consolidation(answer.get("consolidation"), detail, stated))
+    yield from section("History (^ marks values beyond the threshold)", draw_history(answer, detail))
+    yield from section("If it were drained", describe_drain(answer.get("drain"), detail, stated))
+    yield from _choice_of_node(answer, detail, has_record=bool(arrivals))
+    titles_only = answer["kind"] == "node" and detail.most is not None and not detail.wide
+    others = [record for record in records if record not in arrivals]
+    yield from section("Evictions", history.describe_records(others, detail, stated, titles_only=titles_only))
+    yield from section("The descheduler's own words", history.describe_log(answer) if detail.wide else ())
+
+
+def _stated_at_the_top(answer: Json) -> StatedCauses:
+    stated = StatedCauses()
+    if answer["kind"] == "eviction":
+        stated.add(answer["records"][0]["name"])
+    for pod in filter(None, (answer.get("eviction"), *answer.get("pods", ()))):
+        if answer.get("leftOut"):
+            stated.add(SOURCE_NODE, pod["pod"])
+        if answer["enforce"]["barred"]:
+            stated.add(PROTECTED, pod["pod"])
+            stated.add(SCOPE, pod["pod"])
+    return stated
+
+
+def _findings(answer: Json, detail: Detail, stated: StatedCauses) -> Iterator[str]:
+    """Yield the sections that back the first line."""
+    if answer["kind"] == "node":
         yield from section("Summary", columns([*_node_summary(answer, detail)]))
     yield from section("Objectives", _objectives(answer.get("objectives"), detail))
     requests = (f"{advice['service']}: {advice['message']}" for advice in answer.get("higherRequests", ()))
     yield from section("CPU requests", requests)
     yield from section("Delayed evictions", describe_holds(answer.get("heldEvictions"), detail))
     if pending := answer.get("pending"):
-        yield from section(
-            f"kube-scheduler's status for {pending['pod']}", [pending["scheduler"] or "has not tried it yet"]
-        )
+        status = pending["scheduler"] or "has not tried it yet"
+        yield from section(f"kube-scheduler's status for {pending['pod']}", [status])
         yield from section("Rules of its scheduler", answer.get("schedulerRules", ()))
-        yield from section("Can Bayplan make room?", pending["plans"])
-    yield from _deferred_resize(answer.get("deferredResize"))
+        yield from section("Can Bayplan make room?", [*pending["plans"], *(pending["method"] if detail.wide else ())])
+    if resize := answer.get("deferredResize"):
+        yield from section("Deferred resize", [f"the kubelet has yet to add {resize['adds']}", *resize["plans"]])
     if hold := _own_hold(answer):  # no rule or safety check has a say
         yield from section("What comes next", _AFTER_HOLD if hold["held"] else ())
     elif answer.get("eviction"):
-        yield from describe_moving(answer, detail)
-    yield from section("Consolidation", _consolidation(answer.get("consolidation"), detail))
-    yield from section("History (^ marks values beyond the threshold)", draw_history(answer, detail))
-    yield from section("Pods", _node_pods(answer, detail) if is_node else describe_pods(answer.get("pods", ()), detail))
-    yield from section("If it were drained", describe_drain(answer.get("drain"), detail))
-    if steering := answer.get("steering"):
-        yield from section(f"Choice of node for {steering['pod']}", steering["messages"])
-    if placement := answer.get("placement"):
-        yield from section(
-            "Nodes that Bayplan would allow (kube-scheduler also has its own filters)",
-            describe_placement(answer, detail),
-        )
-        opened = (
-            f"if {what_if['change']}: {name_some(what_if['opens'], most=SHOWN)}"
-            for what_if in placement.get("whatIf", ())
-        )
-        yield from section("What would open more nodes", opened if detail.wide or pending else ())
+        yield from describe_moving(answer, detail, stated)
+    yield from section("Pods", _pods(answer, detail, stated))
     if answer.get("plan"):
-        yield from section("Plan", history.describe_plan(answer["plan"], detail))
-    yield from section("Descheduler", history.describe_descheduler(answer, detail))
-    titles_only = is_node and detail.most is not None and not detail.wide
-    records = history.describe_records(answer.get("records", ()), detail, titles_only=titles_only)
-    yield from section("Evictions", records)
+        yield from section("Plan", history.describe_plan(answer["plan"], detail, stated))
 
 
-def _recorded_arrival(answer: Json) -> Iterator[Json]:
-    """Yield the move that a pod came by. The extender, unlike admission, leaves no mark on the pod."""
-    if answer["kind"] != "pod":
-        return
-    for record in answer.get("records", ()):
-        if record["landing"] and record["replacement"] == answer["name"].rpartition("/")[2]:
-            cause = f"moved off {record['node']} ({record['rule']}): {record['reason']}"
-            yield {"at": record["at"], "pod": record["replacement"], "replaces": record["pod"], "cause": cause}
+def _is_arrival(record: Json, answer: Json) -> bool:
+    is_replacement = record["replacement"] == answer["name"].rpartition("/")[2]
+    return answer["kind"] == "pod" and is_replacement and record["landing"] is not None
 
 
-def _deferred_resize(found: Json | None) -> list[str]:
-    return section("Deferred resize", [f"the kubelet has yet to add {found['adds']}", *found["plans"]] if found else ())
+def _choice_of_node(answer: Json, detail: Detail, *, has_record: bool) -> Iterator[str]:
+    if steering := answer.get("steering"):
+        is_news = (steering["steeredTo"] and not has_record) or (steering["whyNot"] and answer["enforce"]["acts"])
+        yield from section(
+            f"Choice of node for {steering['pod']}", steering["messages"] if is_news or detail.wide else ()
+        )
+    placement = answer.get("placement")
+    if placement and (detail.wide or answer["enforce"]["acts"] or not placement["exempt"]):
+        title = "Nodes that Bayplan would allow (kube-scheduler also has its own filters)"
+        yield from section(title, describe_placement(answer, detail))
+        changes = placement.get("whatIf", ()) if detail.wide or answer.get("pending") else ()
+        opened = (f"if {what_if['change']}: {name_some(what_if['opens'], most=SHOWN)}" for what_if in changes)
+        yield from section("What would open more nodes", opened)
 
 
 def _objectives(found: Json | None, detail: Detail) -> list[str]:
@@ -182,15 +229,22 @@ def _objectives(found: Json | None, detail: Detail) -> list[str]:
     return [f"as of {format_duration(found['age'])} ago", *lines] if lines and found["stale"] else lines
 
 
-def _consolidation(found: Json | None, detail: Detail) -> Iterator[str]:
+def _consolidation(found: Json | None, detail: Detail, stated: StatedCauses) -> Iterator[str]:
     if found is None:
         return
-    yield found["message"]
-    pins = found.get("pinnedBy", ())
-    checks = (pin["rail"] + ("" if pin["lasting"] else " (for now)") for pin in pins)
-    shown = zip(pins[: detail.most], checks, strict=False)
-    yield from columns([("", pin["pod"], check, without_pod_name(pin["message"], pin["pod"])) for pin, check in shown])
-    yield from detail.rest(pins, indent="  ")
+    if "rail" in found and stated.has((found["rail"], found["finding"])):
+        yield f"it blocks the removal of its node{'' if found['lasting'] else ' for now'} ({found['rail']})"
+    else:
+        yield found["message"]
+    rows = []
+    for pin in found.get("pinnedBy", ()):
+        why = without_pod_name(pin["message"], pin["pod"])
+        is_new = stated.add((pin["rail"], pin["finding"]))
+        rows.append(
+            ("", pin["pod"], pin["rail"] + ("" if pin["lasting"] else " (for now)"), why if is_new else "as above")
+        )
+    yield from columns(rows[: detail.most])
+    yield from detail.rest(rows, indent="  ")
 
 
 def _node_state(answer: Json) -> str | None:
@@ -216,7 +270,7 @@ def _busy_state(answer: Json) -> str:
     busiest = max(load, key=load.__getitem__)
     state = f"overloaded ({describe_usage({busiest: load[busiest]}, answer['fullAt'])}); {effect}"
     # Between the two thresholds nothing moves, which looks like a fault unless it is said.
-    is_said = any(wait["kind"] == "node" for wait in answer.get("waiting", ()))
+    is_said = answer["mode"] != "observe" and any(wait["kind"] == "node" for wait in answer["waiting"])
     if busiest == CPU and load[CPU] <= answer.get("movesAbove", 0) and not is_said:
         return f"{state}. Pods are moved off for load only above {format_share(answer['movesAbove'])}"
     return state
@@ -234,29 +288,28 @@ def _node_summary(answer: Json, detail: Detail) -> Iterator[tuple[str, str]]:
     users = columns([(user["pod"], describe_user(user)) for user in answer["topUsers"]])
     yield from (("" if at else "top users", line) for at, line in enumerate(users))
     pods = answer["pods"]
-    wanted = sum(bool(pod["rules"]) for pod in pods)
-    evictable = [pod for pod in pods if pod["verdict"] == "evictable"]
-    checks = Counter(check for pod in pods for check in dict.fromkeys(refusal["rail"] for refusal in pod["rails"]))
-    proposed = f", {wanted} that Bayplan wants to move" if wanted else ""
-    yield "pods", f"{len(pods)} in all{proposed}, {sum(bool(pod['rails']) for pod in pods)} that may not move"
-    if checks:
+    yield "pods", f"{len(pods)} in all, {sum(map(may_move, pods)) or 'none'} may move"
+    checks = Counter(refusal["rail"] for pod in pods for refusal in pod["rails"])
+    if checks and _is_cut_short(answer, detail):
         yield "blocked by", name_some([f"{check} ({count})" for check, count in checks.most_common()], most=SHOWN)
-    if evictable:
-        yield "next", f"{evictable[0]['pod']}: {describe_verdict(evictable[0])}"
-    for decision in (answer["lastRun"] or {}).get("decisions", ())[:1]:  # an eviction comes before refusals
-        yield "last cycle", history.describe_decision(decision)
 
 
-def _node_pods(answer: Json, detail: Detail) -> Iterator[str]:
-    """Describe a node's pods; unless all are asked for, only the first candidates and the top users."""
-    pods = answer["pods"]
-    users = {user["pod"] for user in answer["topUsers"]}
-    if detail.most is None or len(pods) <= detail.most:
-        yield from describe_pods(pods, detail)
-        return
-    first = sorted(pods, key=lambda pod: (pod["verdict"] != "evictable", pod["pod"] not in users))
-    yield from describe_pods(first[:_PODS_OF_NODE], detail)
-    yield f"and {format_count(len(pods) - _PODS_OF_NODE, 'other pod')} (--all)"
+def _is_cut_short(answer: Json, detail: Detail) -> bool:
+    return answer["kind"] == "node" and detail.most is not None and len(answer["pods"]) > detail.most
+
+
+def _pods(answer: Json, detail: Detail, stated: StatedCauses) -> Iterator[str]:
+    """Describe the pods of a workload or node. Of a node's many, only the first candidates and the top users show."""
+    pods = shown = answer.get("pods", ())
+    if _is_cut_short(answer, detail):
+        users = {user["pod"] for user in answer["topUsers"]}
+        ranked = sorted(pods, key=lambda pod: (pod["verdict"] != "evictable", pod["pod"] not in users))
+        shown = ranked[:_PODS_OF_NODE]
+    yield from describe_pods(shown, detail, stated)
+    if len(shown) < len(pods):
+        yield f"and {format_count(len(pods) - len(shown), 'other pod')} (--all)"
+    if kept := next((pod for pod in shown if pod["rules"] and not may_move(pod)), None):
+        yield f"to see what would let a pod move, run `bayplan explain pod {kept['pod']}`"
 
 
 def _own_hold(answer: Json) -> Json | None:
@@ -265,43 +318,34 @@ def _own_hold(answer: Json) -> Json | None:
     return next((hold for hold in holds if hold["pod"] == answer["name"]), None)
 
 
-def _headline(answer: Json) -> str:
+def _headline(answer: Json, *, was_blocked: bool) -> str:
     subject = f"{answer['kind']} {answer['name']}"
-    if answer.get("plan"):
-        return f"{subject}: {history.summarise_plan(answer['plan'])}"
-    if answer["kind"] == "eviction":
-        return f"eviction of {history.summarise_record(answer['records'][0])}"
+    match answer["kind"]:
+        case "plan":
+            return f"{subject}: {history.summarise_plan(answer['plan'])}"
+        case "eviction":
+            return f"eviction of {history.summarise_record(answer['records'][0])}"
+        case "workload":
+            return f"{subject}: {_workload_state(answer)}"
+        case "node":
+            suspect = "; suspect, so services avoid it" if (answer["objectives"] or {}).get("suspect") else ""
+            return f"{subject}: {_node_state(answer) or 'its load is not known'}{suspect}"
+    if answer["node"] is None:
+        return f"{subject}: Pending"
+    return f"{subject} on {answer['node']}: {_pod_state(answer, was_blocked=was_blocked)}"
+
+
+def _pod_state(answer: Json, *, was_blocked: bool) -> str:
     if hold := _own_hold(answer):
-        return f"{subject} on {hold['node']}: {hold['caller']} is evicting it ({hold['state']})"
-    eviction = answer.get("eviction") or {}
-    states = {record["state"] for record in answer.get("records", ()) if record["pod"] == answer["name"]}
-    if RecordState.OBSERVED in states and eviction.get("observed") and eviction["verdict"] == "stays":
-        return f"{subject} on {answer['node']}: it stays; it would have left already, but is only observed"
-    return _verdict_headline(answer, subject)
-
-
-def _verdict_headline(answer: Json, subject: str) -> str:
-    if step := answer.get("planStep"):
+        return f"{hold['caller']} is evicting it ({hold['state']})"
+    if step := answer["planStep"]:
         action = f"moves it to {step['to']}" if step["to"] else "evicts it"
-        return f"{subject} on {answer['node']}: plan {step['plan']} {action} ({step['reason']})"
-    if eviction := answer.get("eviction"):
-        refused = [
-            decision["rail"] for decision in (answer["lastRun"] or {}).get("decisions", ()) if "rail" in decision
-        ]
-        if refused and eviction["verdict"] != "stays":
-            blocked = f"nothing blocks a move now, but the last cycle was blocked ({refused[0]})"
-            return f"{subject} on {answer['node']}: {blocked}"
-        destination = f"; it could move to {eviction['destination']}" if eviction["destination"] else ""
-        verdict = describe_verdict(eviction)
-        if verdict == VERDICTS["stays"] and any(wait["inSeconds"] is not None for wait in answer.get("waiting", ())):
-            verdict += " for now"
-        return f"{subject} on {answer['node']}: {verdict}{destination}"
-    if state := _node_state(answer):
-        suspect = "; suspect, so services avoid it" if (answer.get("objectives") or {}).get("suspect") else ""
-        return f"{subject}: {state}{suspect}"
-    if answer["kind"] == "workload":
-        return f"{subject}: {_workload_state(answer)}"
-    return f"{subject}: Pending" if answer["kind"] == "pod" else subject
+        return f"plan {step['plan']} {action} ({step['reason']})"
+    eviction = answer["eviction"]
+    if was_blocked and eviction["verdict"] != "stays":
+        return "it may move now, but the last cycle was blocked"
+    verdict = describe_verdict(eviction, is_due=any(wait["inSeconds"] is not None for wait in answer["waiting"]))
+    return verdict + (f"; it could go to {eviction['destination']}" if eviction["destination"] else "")
 
 
 def _workload_state(answer: Json) -> str:
@@ -309,6 +353,13 @@ def _workload_state(answer: Json) -> str:
         return f"{answer['pending']['pod']} is Pending"
     if not answer["pods"]:
         return "it has no pods"
-    if wanted := sum(bool(pod["rules"]) for pod in answer["pods"]):
-        return f"Bayplan wants to move {wanted} of its pods"
-    return f"its pods run on {name_some(sorted({pod['node'] for pod in answer['pods']}), most=SHOWN)}"
+    nodes = name_some(sorted({pod["node"] for pod in answer["pods"]}), most=SHOWN)
+    return _wanted_pods(answer) or f"its pods run on {nodes}"
+
+
+def _wanted_pods(answer: Json) -> str | None:
+    if not (wanted := [pod for pod in answer["pods"] if pod["rules"]]):
+        return None
+    free = sum(map(may_move, wanted))
+    but = "" if free == len(wanted) else f", but {f'only {free}' if free else 'none'} may move"
+    return f"Bayplan wants to move {len(wanted)} of its pods{but}"

@@ -100,7 +100,7 @@ class ServiceFindings:
         load = describe_load(
             self.load_of(node), policy.signals.full_shares(), pressure=self.pressure_of(node), estimated=estimated
         )
-        seen = f"its node is at {load}" if load else "its node's load cannot be read from here"
+        seen = f"its node is at {load}" if load else "its node's load is not known"
         if is_wanted or self._decisions is None:
             return seen
         return f"{seen}; the descheduler's last cycle reports no attempt to move the pod for load"
@@ -112,5 +112,7 @@ def _proposal(decision: Mapping[str, Any], rank: int) -> Json:
 
 
 def _declined(decision: Mapping[str, Any]) -> Json:
-    why = f"{decision['rail']}: {decision.get('message', '')}"
-    return {"rule": decision["rule"], "trouble": decision.get("trouble", "trouble"), "why": why, "reported": True}
+    check = decision["rail"]
+    finding = decision.get("message", "")
+    problem = {"rule": decision["rule"], "trouble": decision.get("trouble", "not reported"), "reported": True}
+    return problem | {"why": f"{check}: {finding}", "rail": check, "finding": finding}

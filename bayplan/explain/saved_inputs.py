@@ -30,6 +30,7 @@ from policies.scope import next_scheduler
 from policies.values.cluster import NODES, Cluster
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
+from policies.values.formatting import format_count
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
@@ -216,7 +217,8 @@ class SavedInputs:
         entries = () if computed.plan is None else computed.plan.entries
         if target := next((entry.target for entry in entries if entry.uid == pod.uid and not entry.disrupts), None):
             does = "place it" if pod.node is None else "let it grow"
-            found = f"a plan with {sum(entry.disrupts for entry in entries)} disruption(s) would {does} on {target}"
+            moves = format_count(sum(entry.disrupts for entry in entries), "disruption")
+            found = f"a plan with {moves} would {does} on {target}"
             return [", but ".join(filter(None, (found, runner.why_observed(computed))))]
         why = runner.explain(computed, stop) or computed.refusal or computed.why_none
         does = "places it" if pod.node is None else "lets it grow"

@@ -13,6 +13,7 @@ _WIDTH: Final = 100
 _MOST_ENTRIES: Final = 3
 _URGENT_ENTRIES: Final = 2  # of each trouble
 _LINES_PER_SENTENCE: Final = 4  # so that one long error cannot fill the screen
+_LINES_PER_NOTE: Final = 8  # a note may end with its remedy
 _INDENT: Final = "  "
 _CUT: Final = " ..."
 _MORE: Final = "There is more: run `bayplan status -o wide`"
@@ -110,21 +111,23 @@ def _section_lines(section: Section, count: int, *, wrap: bool = True) -> list[s
     for entry, row in zip(entries, aligned, strict=True):
         lines.append(_INDENT + row)
         lines += [2 * _INDENT + note for note in entry.notes if note]
-    lines += [_INDENT + note for note in section.notes]
+    notes = [_INDENT + note for note in section.notes]
 
     if wrap:
-        lines = [part for line in lines for part in _wrap_sentence(printable(line))]
+        lines = [part for line in lines for part in _wrap_sentence(printable(line), _LINES_PER_SENTENCE)]
+        notes = [part for note in notes for part in _wrap_sentence(printable(note), _LINES_PER_NOTE)]
+    lines += notes
     if section.command:
         lines += _wrap_command(section.command) if wrap else [_INDENT + section.command]
     return lines
 
 
-def _wrap_sentence(line: str) -> list[str]:
+def _wrap_sentence(line: str, most_lines: int) -> list[str]:
     text = line.lstrip(" ")
     indent = line.removesuffix(text)
     parts = _fill(_WORD.findall(text), indent, _WIDTH)
-    if len(parts) > _LINES_PER_SENTENCE:
-        parts = _fill(_WORD.findall(text), indent, _WIDTH - len(_CUT))[:_LINES_PER_SENTENCE]
+    if len(parts) > most_lines:
+        parts = _fill(_WORD.findall(text), indent, _WIDTH - len(_CUT))[:most_lines]
         parts[-1] += _CUT
     return parts
 

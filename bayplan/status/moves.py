@@ -47,7 +47,7 @@ def describe_plan(plan: Plan) -> dict[str, Any]:
 
 
 def _is_under_way(record: EvictionRecord) -> bool:
-    return record.surging or (record.counts and record.verification.landing is Landing.PENDING)
+    return record.surging or record.awaits_replacement
 
 
 def _move(record: EvictionRecord, outcome: str, message: str) -> dict[str, Any]:

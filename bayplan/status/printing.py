@@ -1,6 +1,5 @@
 """Says what a status means: the state, then the troubles, then the rest. `layout` fits that on one screen."""
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
@@ -27,7 +26,6 @@ _LONGEST_REASON: Final = 170  # characters, or two lines
 # Programs read the words on the left in the JSON, so only the text has the plainer ones.
 _PART_TITLES: Final = {"hot nodes": "overloaded nodes", HELD_EVICTIONS: "delayed evictions"}
 _OUTCOMES: Final = {"in vain": "did not help", "refused": "blocked"}
-_ALTERNATIVE: Final = re.compile(r"(?<=;) (?=or )")
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
 
 
@@ -38,7 +36,7 @@ def render(status: _Json, phrases: Phrases, *, wide: bool = False) -> list[str]:
     sections = [
         *_faults(status.get("faults")),
         *_objectives(status, phrases, wide=wide),
-        *_overloaded_nodes(status, phrases, wide=wide),
+        *_overloaded_nodes(status, wide=wide),
         *_pending_pods(status, wide=wide),
         *_other_waits(status),
         *_held_evictions(status),
@@ -66,10 +64,6 @@ def _age(at: str, now: float) -> str:
 
 def _waits(status: _Json, kind: str) -> list[_Json]:
     return [wait for wait in status.get("waiting") or () if wait["kind"] == kind]
-
-
-def _wait_messages(status: _Json, kind: str, name: str) -> list[str]:
-    return [wait["message"] for wait in _waits(status, kind) if wait["name"] == name]
 
 
 def _about(subject: str | None, message: str) -> str:
@@ -188,7 +182,7 @@ def _count_unmet(status: _Json) -> int:
 def _service_in_full(service: _Json, wait: _Json | None, phrases: Phrases) -> Entry:
     """Return a service's row, and below it the latency, the move or what holds it up, and the advice."""
     name, state, _ = service_cells(service)
-    following = phrases.outlooks.get(wait["message"], wait["message"]) if wait else None
+    following = wait["outlook"] if wait else None
     action = service["action"]
     if name in phrases.moves and phrases.moves[name][0] != "moved":  # the wait is about the same move
         following = None
@@ -218,12 +212,12 @@ def _service_step(service: _Json, wait: _Json | None, phrases: Phrases) -> str:
         return ""  # its line gives the cause instead
     if wait and wait["inSeconds"] is not None:
         return f"next try in {format_duration(max(1, wait['inSeconds']))}"
-    if wait and (run := phrases.cron_runs.get(wait["message"])):
-        return f"next try at the CronJob's {run}"
+    if wait and wait["cronRun"]:
+        return f"next try at the CronJob's {wait['cronRun']}"
     return " ".join(phrases.moves.get(service["name"], ()))
 
 
-def _overloaded_nodes(status: _Json, phrases: Phrases, *, wide: bool) -> Iterator[Section]:
+def _overloaded_nodes(status: _Json, *, wide: bool) -> Iterator[Section]:
     load = status["load"]
     if load is None:
         yield Section(title="Overloaded nodes: unknown")
@@ -231,7 +225,7 @@ def _overloaded_nodes(status: _Json, phrases: Phrases, *, wide: bool) -> Iterato
         if wide:
             yield Section(title="Overloaded nodes: this policy measures no load; `bayplan assess` does")
     elif load["measured"]:
-        yield _measured_nodes(status, phrases, wide=wide)
+        yield _measured_nodes(status, wide=wide)
     elif status.get("starting"):
         yield Section(title="Overloaded nodes: not measured yet")
     else:
@@ -239,7 +233,7 @@ def _overloaded_nodes(status: _Json, phrases: Phrases, *, wide: bool) -> Iterato
         yield Section(title=title, is_trouble=True)
 
 
-def _measured_nodes(status: _Json, phrases: Phrases, *, wide: bool) -> Section:
+def _measured_nodes(status: _Json, *, wide: bool) -> Section:
     load = status["load"]
     overloaded = load["hot"]
     title = (
@@ -261,7 +255,7 @@ def _measured_nodes(status: _Json, phrases: Phrases, *, wide: bool) -> Section:
     for node in overloaded:
         users = [f"{user['pod']} {describe_user(user)}" for user in node["topUsers"] or ()]
         # The node's row shows its load already.
-        waits = [phrases.outlooks.get(message, message) for message in _wait_messages(status, "node", node["node"])]
+        waits = [wait["outlook"] for wait in _waits(status, "node") if wait["name"] == node["node"]]
         notes = [*waits, *users[:most_users]]
         entries.append(Entry((node["node"], describe(node)), notes))
     return Section(title=title, entries=entries, is_trouble=True)
@@ -316,9 +310,7 @@ def _unreadable(status: _Json) -> Iterator[Section]:
     if unreachable := status.get("unreachablePods"):
         cause = f"{name_some(unreachable)} cannot be reached, or you may use neither pods/proxy nor pods/portforward"
         parts_by_cause[cause] = ["failing tasks"]
-    notes = [f"{', '.join(parts)}: {cause}" for cause, parts in parts_by_cause.items()]
-    # The layout cuts a long sentence, so a remedy's alternative is a sentence of its own.
-    if notes := [sentence for note in notes for sentence in _ALTERNATIVE.split(note)]:
+    if notes := [f"{', '.join(parts)}: {cause}" for cause, parts in parts_by_cause.items()]:
         yield Section(title="Could not read", notes=notes, is_trouble=True)
 
 

@@ -198,11 +198,7 @@ class StatusReader:
         pods = self._part("Pending pods", self._unbound_pods) or []
         rows = [] if load is None else [*load["hot"], *filter(None, [load["busiestOther"]])]
         loads = {row["node"]: row["scores"] for row in rows[:MOST_SUBJECTS]}
-        waits = list_cluster_waits(situation, loads=loads, pods=pods)
-        for wait in waits:
-            self.phrases.outlooks[wait.message] = wait.message.removeprefix(wait.lead)
-            self.phrases.cron_runs[wait.message] = wait.cron_run
-        return [wait.as_json() for wait in waits]
+        return [wait.as_json() for wait in list_cluster_waits(situation, loads=loads, pods=pods)]
 
     def _objectives(
         self, report: Json, policy: Policy | None, records: Sequence[EvictionRecord], *, now: float

@@ -45,7 +45,7 @@ from descheduler.cycle.surges import CycleSurges
 from descheduler.cycle.totals import TotalsCounter
 from descheduler.moves.evicting import EvictionAttempt
 from descheduler.records.expiry import ExpiryClock
-from descheduler.records.store import RecordList, RecordsUnreadable, is_open, on_one_clock
+from descheduler.records.store import RecordList, RecordsUnreadable, on_one_clock
 from descheduler.reporting import decisions
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.totals import Count
@@ -352,7 +352,7 @@ class Cycle:
         self._services.update(None if state.mixed else state.analysis, use=self._tolerances.use)
         attempts = run.attempts + run.unlisted_attempts
         # A surge whose replacement is not confirmed yet is reported later, like a plain eviction.
-        confirmed = (record for record in ended_surges if record.counts and not is_open(record))
+        confirmed = (record for record in ended_surges if record.counts and not record.awaits_replacement)
         landed_surges = [(record, record.verification) for record in confirmed]
         result = CycleResult(
             at=state.cluster.now,

@@ -8,9 +8,9 @@ from typing import Final
 
 from descheduler.cycle.state import CycleState
 from descheduler.reporting.reporter import Reporter
-from policies.model.signals import Signals
 from policies.rules.objectives.first_misses import with_first_misses
 from policies.rules.objectives.learning import learn
+from policies.rules.objectives.looks import is_look_due, look_interval
 from policies.rules.objectives.replicas import cpu_use
 from policies.values.resources import CPU
 from policies.values.tolerances import NO_TOLERANCES
@@ -18,15 +18,6 @@ from sources.kube.api import ApiError
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
 _LOOKS_COMPARED: Final = 2  # a latency is an average of rates, and so reaches two windows back
-
-
-def is_look_due(signals: Signals, *, last: float, now: float) -> bool:
-    """Return whether a rate window has passed since the last look at services, to the nearest step."""
-    return abs(now - last) > _window(signals) - signals.step / 2
-
-
-def _window(signals: Signals) -> float:
-    return max(signals.resources[CPU].rate_window, signals.step)
 
 
 class ToleranceLearner:
@@ -48,7 +39,7 @@ class ToleranceLearner:
         signals = state.policy.signals
         now = state.cluster.now
         is_first = self.use is None
-        recent = (_LOOKS_COMPARED + 1) * _window(signals)
+        recent = (_LOOKS_COMPARED + 1) * look_interval(signals)
         if is_first or abs(now - self._known.at) > recent:
             self._read_stored(use_since=now - recent)
         anchors = signals.resources[CPU].zero, signals.resources[CPU].full
@@ -58,7 +49,7 @@ class ToleranceLearner:
             self._earlier_use.clear()
         if state.mixed is None:
             earlier_use = [*self._earlier_use]
-            if is_look_due(signals, last=self._known.at, now=now):
+            if is_look_due(signals, elapsed=now - self._known.at):
                 self._known = replace(learn(self._known, seen, earlier_use=earlier_use), cpu_anchors=anchors)
                 self._earlier_use.append(cpu_use(seen.saturation))
                 if self.use is not None:

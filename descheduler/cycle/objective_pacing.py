@@ -6,12 +6,11 @@ A busy cluster always has misses, and each search queries the pods of their node
 import math
 from typing import Final
 
-from descheduler.cycle.objective_learning import is_look_due
 from descheduler.cycle.state import CycleState
+from policies.explain.service_names import objective_rules
 from policies.model.loading import LoadedPolicy
-from policies.model.rules.load import SOFT_SLO
-from policies.model.rules.objectives import ObjectivesRule
 from policies.rules.analysis import SignalAnalysis
+from policies.rules.objectives.looks import is_look_due
 from policies.rules.objectives.recent_latency import settled_misses
 from policies.values.evictions import Outcome
 
@@ -32,7 +31,7 @@ class ObjectiveSearchPace:
         """Return whether this cycle examines them."""
         has_new_miss = self._note_misses(seen)
         can_repeat = self._refused and loaded.hash == self._policy_hash and not has_new_miss
-        return not can_repeat or is_look_due(loaded.policy.signals, last=self._at, now=seen.cluster.now)
+        return not can_repeat or is_look_due(loaded.policy.signals, elapsed=seen.cluster.now - self._at)
 
     def _note_misses(self, seen: SignalAnalysis) -> bool:
         """Remember the pods that miss, and return whether one of them is new."""
@@ -52,10 +51,7 @@ class ObjectiveSearchPace:
         seen = state.analysis
         if seen is not None and not (seen.examines_unlisted_misses if state.for_unlisted else seen.examines_misses):
             return outcomes + self._refused
-        rules = {
-            SOFT_SLO,
-            *(name for name, settings in state.policy.rules.items() if isinstance(settings, ObjectivesRule)),
-        }
+        rules = objective_rules(state.policy)
         own = (outcome for outcome in outcomes if outcome.proposal.rule in rules)
         self._refused = tuple(outcome for outcome in own if outcome.victim is None)
         # In step with learning, or a new limit or suspect would wait up to a window for its examination.

@@ -14,7 +14,7 @@ from descheduler.cycle.state import (
     measure_landed,
 )
 from descheduler.records import verifying
-from descheduler.records.store import deletable_records, is_open
+from descheduler.records.store import deletable_records
 from policies.eviction.checks.failed_starts import LandingTimes
 from policies.model.loading import LoadedPolicy
 
@@ -39,7 +39,7 @@ def record_landings(deps: CycleDependencies, state: CycleState, *, expires_by: f
     landed = tuple(
         (record, verification)
         for record, verification in written
-        if is_open(record) and verification.landing is not record.verification.landing
+        if record.awaits_replacement and verification.landing is not record.verification.landing
     )
     return state, landed
 

@@ -24,7 +24,7 @@ from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import RECORDS, Cluster
-from policies.values.evictions import SETTLES_AFTER, Action, EvictionRecord, Landing, RecordState, Refusal, Verification
+from policies.values.evictions import SETTLES_AFTER, Action, EvictionRecord, RecordState, Refusal, Verification
 from policies.values.index import ClusterIndex
 from policies.values.records import Records, as_records, lacks_outcome
 from policies.values.surges import Cause
@@ -119,7 +119,8 @@ def expired_records(
     old = [
         record
         for record in (*view.records.until(horizon), *old_clean_ups)
-        if (record.at < horizon and not is_open(record)) or (record.at < cleaned and record.action is Action.CLEAN_UP)
+        if (record.at < horizon and not record.awaits_replacement)
+        or (record.at < cleaned and record.action is Action.CLEAN_UP)
     ]
     if not old:
         return ()
@@ -161,11 +162,6 @@ def _shows_surge_is_unwise(record: EvictionRecord) -> bool:
     if not record.workload or surge is None:
         return False
     return bool(surge.stood_by or surge.added or surge.cause is Cause.LOST_CONSTRAINT or waited_in_vain(record))
-
-
-def is_open(record: EvictionRecord) -> bool:
-    """Return whether the pod may have been evicted and the outcome for its replacement is still unknown."""
-    return record.counts and record.verification.landing is Landing.PENDING
 
 
 def _dated(record: EvictionRecord, now: float) -> EvictionRecord:
@@ -228,7 +224,7 @@ def period_of(raw: Mapping[str, Any]) -> int | None:
 
 
 def _is_final(record: EvictionRecord) -> bool:
-    return not lacks_outcome(record) and not is_open(record)
+    return not lacks_outcome(record) and not record.awaits_replacement
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,6 @@ The functions are pure. They return updated `Verification` values, which the cal
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from descheduler.records import store
 from policies.buoyancy.departed_load import has_left
 from policies.eviction.benefit import OBSERVE_FOR, SOURCE_HEADROOM, beneficiary
 from policies.eviction.checks.failed_starts import LandingTimes, never_ready, recovered_at, why_broken
@@ -34,7 +33,7 @@ def verify(
     found = []
     for record in view.records.where(_has_more_to_show):
         seen = record.verification
-        if store.is_open(record):
+        if record.awaits_replacement:
             seen = _verify_record(record, search, patience)
         elif never_ready(record) and (ready_at := recovered_at(record, view, patience)) is not None:
             # Recorded, because the pod that shows the recovery may be scaled away.
@@ -49,7 +48,7 @@ def verify(
 def _has_more_to_show(record: EvictionRecord) -> bool:
     """Return whether the cluster can still tell something new about an eviction. A surge is followed elsewhere."""
     awaits_exit = record.has_long_grace and record.verification.left_at is None
-    return not record.surging and (store.is_open(record) or never_ready(record) or awaits_exit)
+    return not record.surging and (record.awaits_replacement or never_ready(record) or awaits_exit)
 
 
 def _left_early(record: EvictionRecord, cluster: Cluster) -> bool:

@@ -34,7 +34,7 @@ from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import QUERY_FIELDS, Signals
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.scope import left_out_nodes, nodes_with_series, sick_nodes, workload_of
-from policies.values.evictions import EvictionRecord, Landing
+from policies.values.evictions import EvictionRecord
 from policies.values.indexer import set_or_remove
 from policies.values.pods import Pod
 from policies.values.resources import CPU
@@ -178,7 +178,7 @@ class NodeScoreCache:
         added = computed.expected.shares(pod, workload_of(pod), node)
         nodes = computed.expected.nodes
         for record in records:
-            if record.counts and record.verification.landing is Landing.PENDING and node in nodes:
+            if record.awaits_replacement and node in nodes:
                 had = load_moved_to(nodes[node], record, nodes)
                 added = {name: max(share, had.get(name, 0.0)) for name, share in added.items()}
         ranking = self.ratings.ranking

@@ -52,10 +52,11 @@ class Outcome(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Effect:
-    """An outcome, and why."""
+    """An outcome, and why. `no_surge` is the part of the message that says why no surge helps."""
 
     outcome: Outcome
     message: str
+    no_surge: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +68,7 @@ class PodPreview:
     plain: Effect
 
     def without_surge(self, why: str) -> PodPreview:
-        return replace(self, held=Effect(self.plain.outcome, f"{self.plain.message}; {why}"))
+        return replace(self, held=Effect(self.plain.outcome, f"{self.plain.message}; {why}", why))
 
 
 _SERVED: Final = Effect(Outcome.NO_GAP, "replicas on other nodes serve")

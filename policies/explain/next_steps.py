@@ -7,7 +7,7 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
-from policies.eviction.checks.history import COOL_DOWN, JUST_MOVED, REFUSED_LATELY, RESTING
+from policies.eviction.checks.history import COOL_DOWN, JUST_MOVED, RECORDED, REFUSED_LATELY, RESTING
 from policies.eviction.checks.limits import LIMITS, WINDOW, frees_at, limit_usage
 from policies.eviction.checks.order import CHECK_NAMED, RefusalDuration, Trait
 from policies.eviction.checks.workload import MIN_AGE
@@ -16,12 +16,12 @@ from policies.eviction.verdict.moved_in_vain import MOVED_IN_VAIN
 from policies.explain.situation import BlockedMove, Situation
 from policies.rules.load.expected_overload import CLUSTER_OVERLOADED
 from policies.rules.load.saturated_nodes import NO_HISTORY
-from policies.values.evictions import EvictionRecord, Landing, RecordState
+from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.formatting import format_duration, shorten
 from policies.values.messages import without_pod_name
 from policies.values.status import STALE, CauseKind, State
 
-_LONGEST_LINE: Final = 400  # characters without the subject's name; a reason must fit with the advice at its end
+LONGEST_CAUSE: Final = 330  # characters; a cause must fit with the advice at its end
 RECENT: Final = 600.0  # seconds for which an observed move is still news
 MINUTE: Final = 60
 ASK_DOCTOR: Final = "Run `bayplan doctor`."
@@ -55,41 +55,55 @@ _TIMED_BLOCKS: Final = {
 }
 
 
-class Wait(NamedTuple):
-    """One line. `in_seconds` or `cron_run` is the time that the message states, if it states one.
-
-    `lead` is the start of the message, if that only names the trouble.
-    """
-
-    kind: str
-    name: str
-    message: str
-    in_seconds: float | None = None
-    cron_run: str = ""
-    lead: str = ""
-
-    def as_json(self) -> dict[str, Any]:
-        """Return the entry of the list `waiting`."""
-        seconds = None if self.in_seconds is None else round(self.in_seconds)
-        return {"kind": self.kind, "name": self.name, "message": self.message, "inSeconds": seconds}
-
-
 class NextStep(NamedTuple):
-    """The second half of a line."""
+    """What happens next. `in_seconds` or `cron_run` is the time that the sentence states, if it states one.
+
+    `causes` names the states and safety checks that it quotes, each with its pod if it has one.
+    """
 
     sentence: str
     in_seconds: float | None = None
     cron_run: str = ""
+    causes: tuple[tuple[str, str | None], ...] = ()
+
+    def then(self, later: NextStep) -> NextStep:
+        """Return both sentences, with the time of the later one."""
+        return later._replace(sentence=f"{self.sentence} {later.sentence}", causes=self.causes + later.causes)
+
+
+class Wait(NamedTuple):
+    """One line. `trouble` is empty if the next step names it."""
+
+    kind: str
+    name: str
+    trouble: str
+    following: NextStep
+
+    @property
+    def message(self) -> str:
+        """The whole line."""
+        return ". ".join(filter(None, (self.trouble, self.following.sentence)))
+
+    def as_json(self) -> dict[str, Any]:
+        """Return the entry of the list `waiting`."""
+        outlook, seconds, cron_run, causes = self.following
+        return {
+            "kind": self.kind,
+            "name": self.name,
+            "message": self.message,
+            "inSeconds": None if seconds is None else round(seconds),
+            "outlook": outlook,
+            "cronRun": cron_run or None,
+            "causes": [{"reason": reason, "pod": pod} for reason, pod in causes],
+        }
 
 
 AWAITS_POLICY: Final = NextStep("What happens next depends on the new policy, which has not taken effect yet.")
 
 
-def build_line(kind: str, name: str, trouble: str, following: NextStep) -> Wait:
-    """Return the line for a subject, shortened if it is too long."""
-    text = f"{trouble}. {following.sentence}"
-    message = shorten(text, _LONGEST_LINE + len(name) * text.count(name))
-    return Wait(kind, name, message, following.in_seconds, following.cron_run, lead=f"{trouble}. ")
+def because_of(state: str | None, sentence: str) -> NextStep:
+    """Return a sentence that quotes the descheduler's state."""
+    return NextStep(sentence, causes=((state or "unreported", None),))
 
 
 def roughly(seconds: float) -> str:
@@ -98,7 +112,8 @@ def roughly(seconds: float) -> str:
     return format_duration(minutes * MINUTE) if minutes else "under a minute"
 
 
-def _in_about(seconds: float) -> str:
+def in_about(seconds: float) -> str:
+    """Say when something happens."""
     return f"in about {roughly(seconds)}" if round(seconds / MINUTE) else "within a minute"
 
 
@@ -113,11 +128,13 @@ def why_halted(situation: Situation, *, despite_observing: bool = False) -> Next
     reported = situation.reported
     policy = situation.policy
     if reported.state in HALTS and (reported.state != State.BLIND or lacks_data(situation)):
-        return NextStep(HALTS[reported.state])
+        return because_of(reported.state, HALTS[reported.state])
     if situation.awaits_policy and reported.observing == policy.moves_pods:
         return AWAITS_POLICY
     if not policy.moves_pods and not despite_observing:
-        return NextStep(f"Nothing will move, because Bayplan only observes ({policy.why_observing()}).")
+        return because_of(
+            State.OBSERVING, f"Nothing will move, because Bayplan only observes ({policy.why_observing()})."
+        )
     return None
 
 
@@ -127,7 +144,9 @@ def why_delayed(situation: Situation) -> NextStep | None:
     if reported.cause_kind == CauseKind.NAMESPACE_STOPPED:
         return NextStep(f"A safety check has stopped moves in a namespace, so its pods may have to stay. {ASK_DOCTOR}")
     if reported.state == State.RESTING:
-        return NextStep("Bayplan is backing off after moves that did not help, so the next move may have to wait.")
+        return because_of(
+            State.RESTING, "Bayplan is backing off after moves that did not help, so the next move may have to wait."
+        )
     if reported.has_lagging_replica:
         return NextStep("A replica of Bayplan has not read the new policy yet, so the next move may have to wait.")
     return None
@@ -139,7 +158,7 @@ def move_under_way(records: Iterable[EvictionRecord]) -> NextStep | None:
         pod = f"{record.namespace}/{record.pod}"
         if record.surging:
             return NextStep(f"{pod} is moving: it leaves once its replacement has been Ready for a while.")
-        if record.counts and record.verification.landing is Landing.PENDING:
+        if record.awaits_replacement:
             verb = "be" if record.verification.ready_at is None else "stay"
             return NextStep(f"{pod} is moving: Bayplan waits for its replacement to {verb} Ready.")
     return None
@@ -154,20 +173,17 @@ def observed_move(situation: Situation, records: Sequence[EvictionRecord]) -> Ne
     newest = max(recent, key=lambda record: record.at)
     if policy.acts_in(newest.namespace):
         return None
+    pod = f"{newest.namespace}/{newest.pod}"
     why = policy.why_observing(newest.namespace)
-    return NextStep(f"Bayplan would move {newest.namespace}/{newest.pod}, but only observes ({why}).")
+    return NextStep(f"Bayplan would move {pod}, but only observes ({why}).", causes=((RECORDED, pod),))
 
 
 def next_move(
     situation: Situation, records: Sequence[EvictionRecord], blocked: Sequence[BlockedMove]
 ) -> NextStep | None:
     """Return what the moves and the blocked moves for one subject say about its future, if there are any."""
-    real_blocks = in_enforced(situation, blocked)
-    return (
-        move_made(situation, records, blocked)
-        or why_halted(situation)
-        or _why_blocked(situation, real_blocks or blocked)
-    )
+    block = first_block(situation, blocked)
+    return move_made(situation, records, blocked) or why_halted(situation) or (block and _why_blocked(situation, block))
 
 
 def move_made(
@@ -175,43 +191,46 @@ def move_made(
 ) -> NextStep | None:
     """Name the move that is under way, or else one that was only recorded."""
     is_working = situation.reported.state not in HALTS and not situation.awaits_policy
-    would_move = observed_move(situation, records) if is_working and not in_enforced(situation, blocked) else None
+    would_move = observed_move(situation, records) if is_working and not _in_enforced(situation, blocked) else None
     return move_under_way(records) or would_move
 
 
-def in_enforced(situation: Situation, blocked: Sequence[BlockedMove]) -> list[BlockedMove]:
-    """Return the blocked moves of pods in the namespaces of `enforce`."""
+def _in_enforced(situation: Situation, blocked: Sequence[BlockedMove]) -> list[BlockedMove]:
     return [block for block in blocked if block.pod and situation.policy.acts_in(block.pod.partition("/")[0])]
 
 
-def _why_blocked(situation: Situation, blocked: Sequence[BlockedMove]) -> NextStep | None:
-    if not blocked:
-        return None
-    block = min(blocked, key=block_order)
-    if block.until is not None and block.check == LIMITS:
-        seconds = until_cycle(situation, block.until)
-        sentence = f"A rate limit is used up, and allows the next move {_in_about(seconds)}."
-        return why_delayed(situation) or NextStep(sentence, seconds)
+def first_block(situation: Situation, blocked: Sequence[BlockedMove]) -> BlockedMove | None:
+    """Return the move that is closest to being made. Those in the namespaces of `enforce` come first."""
+    return min(_in_enforced(situation, blocked) or blocked, key=_block_order, default=None)
+
+
+def _why_blocked(situation: Situation, block: BlockedMove) -> NextStep:
+    why = describe_block(block)
     if block.until is None:
-        return NextStep(describe_block(block))
-    retry = describe_retry(situation, "Bayplan tries again", until_cycle(situation, block.until))
-    return retry._replace(sentence=f"{describe_block(block)} {retry.sentence}")
+        return why
+    seconds = until_cycle(situation, block.until)
+    if block.check == LIMITS:
+        sentence = f"A rate limit is used up, and allows the next move {in_about(seconds)}."
+        return why_delayed(situation) or NextStep(sentence, seconds, causes=why.causes)
+    return why.then(describe_retry(situation, "Bayplan tries again", seconds))
 
 
-def describe_block(block: BlockedMove) -> str:
+def describe_block(block: BlockedMove) -> NextStep:
     """Say why a move was blocked, without a time that would be out of date when it is read."""
+    causes = ((block.check, block.pod),)
     if block.until is not None and block.check == LIMITS:
-        return "A rate limit is used up."
+        return NextStep("A rate limit is used up.", causes=causes)
     plain = _PLAIN_BLOCKS if block.until is None else _TIMED_BLOCKS
     why = plain.get(block.check, block.message).rstrip(".")
     if block.check == NO_USEFUL_MOVE:  # it begins with what rules out the best node, and then counts the others
         why = why.partition("; ")[0]
     if block.pod is None:
-        return f"No pod moves for now: {why}."
-    return f"No pod may move for now. {block.pod} stays: {without_pod_name(why, block.pod)}."
+        return NextStep(f"No pod moves for now: {shorten(f'{why}.', LONGEST_CAUSE)}", causes=causes)
+    why = shorten(f"{without_pod_name(why, block.pod)}.", LONGEST_CAUSE)
+    return NextStep(f"No pod may move for now. {block.pod} stays: {why}", causes=causes)
 
 
-def block_order(block: BlockedMove) -> tuple[bool, bool, RefusalDuration, float]:
+def _block_order(block: BlockedMove) -> tuple[bool, bool, RefusalDuration, float]:
     """Put the block first that ends soonest, and last those of pods that nobody expects to move."""
     is_rate_limit = block.check == LIMITS and block.until is not None
     check = CHECK_NAMED.get(block.check)
@@ -220,12 +239,12 @@ def block_order(block: BlockedMove) -> tuple[bool, bool, RefusalDuration, float]
     return not is_rate_limit, Trait.PART_OF_NODE in check.traits, check.duration, block.until or 0.0
 
 
-def describe_retry(situation: Situation, what: str, seconds: float) -> NextStep:
+def describe_retry(situation: Situation, what: str, seconds: float, *, remark: str = "") -> NextStep:
     """Add to `what` when it happens. A CronJob only knows that it has a next run."""
     if situation.reported.interval is not None:
-        return NextStep(f"{what} {_in_about(seconds)}.", seconds)
+        return NextStep(f"{what} {in_about(seconds)}{remark}.", seconds)
     run = f"first run after another {roughly(max(seconds, MINUTE))}" if seconds else "next run"
-    return NextStep(f"{what} at the CronJob's {run}.", cron_run=run)
+    return NextStep(f"{what} at the CronJob's {run}{remark}.", cron_run=run)
 
 
 def until_cycle(situation: Situation, due: float) -> float:

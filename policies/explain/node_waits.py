@@ -8,7 +8,7 @@ from policies.explain.next_steps import (
     MINUTE,
     NextStep,
     Wait,
-    build_line,
+    because_of,
     describe_retry,
     limits_free_at,
     move_under_way,
@@ -25,6 +25,7 @@ from policies.values.evictions import EvictionRecord
 from policies.values.formatting import format_duration, format_resource, format_share
 from policies.values.grouping import group_by
 from policies.values.resources import MEMORY
+from policies.values.status import State
 
 
 def node_lines(situation: Situation, loads: Mapping[str, Mapping[str, float]]) -> tuple[list[Wait], list[Wait]]:
@@ -48,12 +49,13 @@ def node_lines(situation: Situation, loads: Mapping[str, Mapping[str, float]]) -
         records = records_by_node.get(node, ())
         if above(score, 1 - policy.buoyancy.deschedule_below):
             allowed_at = max(free_at.get(node, 0.0), free_at.get(None, 0.0))
-            line = _saturated_line(situation, node, resource, trouble=trouble, records=records, allowed_at=allowed_at)
-            saturated.append(line)
+            if following := _next_for_saturated(situation, node, resource, records):
+                saturated.append(Wait("node", node, trouble, following))
+            else:
+                saturated.append(_timed_line(situation, node, trouble=trouble, records=records, allowed_at=allowed_at))
         elif above(score, 1 - policy.buoyancy.filter_below):
-            overloaded.append(
-                build_line("node", node, trouble, move_under_way(records) or _next_for_overload(policy, resource))
-            )
+            following = move_under_way(records) or _next_for_overload(policy, resource)
+            overloaded.append(Wait("node", node, trouble, following))
     return saturated, overloaded
 
 
@@ -65,7 +67,7 @@ def _next_for_overload(policy: Policy, resource: str) -> NextStep:
     threshold = _percent(policy, resource, 1 - policy.buoyancy.deschedule_below)
     when = "if it is about to run out" if resource == MEMORY and memory_rules(policy) else f"above {threshold}"
     if not policy.moves_pods:
-        return NextStep(f"Pods would move off it only {when}, and Bayplan only observes.")
+        return because_of(State.OBSERVING, f"Pods would move off it only {when}, and Bayplan only observes.")
     # Without the extender, kube-scheduler places new pods by their requests alone. Whether it is up is not known here.
     avoiding = "Moved pods" if policy.steers_by_webhook else f"New pods{_in_namespaces(policy)} are meant to"
     return NextStep(f"{avoiding} avoid it. Pods move off it only {when}.")
@@ -79,16 +81,10 @@ def _in_namespaces(policy: Policy) -> str:
     return f" in {names[0]}" if len(names) == 1 else " in enforced namespaces"
 
 
-def _saturated_line(
-    situation: Situation,
-    node: str,
-    resource: str,
-    *,
-    trouble: str,
-    records: Sequence[EvictionRecord],
-    allowed_at: float,
-) -> Wait:
-    """Return the line of a node that may lose pods. `allowed_at` is when the rate limits next allow that."""
+def _next_for_saturated(
+    situation: Situation, node: str, resource: str, records: Sequence[EvictionRecord]
+) -> NextStep | None:
+    """Say what happens next on a node that may lose pods, unless only time has to pass."""
     policy = situation.policy
     rules_for_objectives = objective_rules(policy)
     blocked = [
@@ -98,20 +94,16 @@ def _saturated_line(
     ]
     plan = situation.plan
     if plan is not None and any(step.source == node for step in plan.disruptions):
-        return build_line("node", node, trouble, NextStep(f"Plan {plan.name} is moving pods off it."))
-    if following := next_move(situation, records, blocked):
-        return build_line("node", node, trouble, following)
-    if resource == MEMORY and memory_rules(policy):
-        return build_line("node", node, trouble, _next_for_overload(policy, resource))
-    if following := why_delayed(situation):
-        return build_line("node", node, trouble, following)
-    return _timed_line(situation, node, trouble=trouble, records=records, allowed_at=allowed_at)
+        return NextStep(f"Plan {plan.name} is moving pods off it.")
+    is_left_to_rules = resource == MEMORY and memory_rules(policy)
+    later = _next_for_overload(policy, resource) if is_left_to_rules else why_delayed(situation)
+    return next_move(situation, records, blocked) or later
 
 
 def _timed_line(
     situation: Situation, node: str, *, trouble: str, records: Sequence[EvictionRecord], allowed_at: float
 ) -> Wait:
-    """Return the line of a saturated node for which no move is under way or blocked."""
+    """Return the line of a saturated node that waits. `allowed_at` is when the rate limits next allow a move."""
     policy = situation.policy
     reported = situation.reported
     wait = reported.overload_wait or policy.buoyancy.deschedule_after
@@ -119,20 +111,21 @@ def _timed_line(
     if overload is None or reported.overload_wait is None or reported.cycle_at is None:
         doubt = "" if reported.overload_wait else ", or longer if scrapes are rare"
         waiting = NextStep(f"A pod can move once that has lasted {format_duration(wait)}{doubt}.")
-        return build_line("node", node, trouble, _just_left(situation, records, wait) or waiting)
+        return Wait("node", node, trouble, _just_left(situation, records, wait) or waiting)
     due = overload.since + wait
     if due + policy.signals.step > reported.cycle_at:
-        trouble = f"{node} has been overloaded for {roughly(situation.now - overload.since)}"
-        return build_line("node", node, trouble, _countdown(situation, due=due, allowed_at=allowed_at))._replace(
-            lead=""
-        )
+        why = " (a rate limit is used up until then)" if allowed_at > due else _why_wait_is_longer(situation)
+        age = roughly(situation.now - overload.since)
+        can_move = f"{node} has been overloaded for {age}. A pod{_in_namespaces(policy)} can move"
+        seconds = until_cycle(situation, max(due, allowed_at))
+        return Wait("node", node, "", describe_retry(situation, can_move, seconds, remark=why))
     if following := _just_left(situation, records, wait):
-        return build_line("node", node, trouble, following)
+        return Wait("node", node, trouble, following)
     # The descheduler looks back only a little further than the wait, so the overload may be much older.
     lasted = reported.cycle_at - overload.since
-    trouble = f"{node} has been overloaded for at least {format_duration(lasted // MINUTE * MINUTE or lasted)}"
-    unmoved = NextStep(f"The last cycle moved no pod off it. Run `bayplan explain node {node}`.")
-    return build_line("node", node, trouble, unmoved)._replace(lead="")
+    age = f"{node} has been overloaded for at least {format_duration(lasted // MINUTE * MINUTE or lasted)}"
+    unmoved = NextStep(f"{age}. The last cycle moved no pod off it. Run `bayplan explain node {node}`.")
+    return Wait("node", node, "", unmoved)
 
 
 def _just_left(situation: Situation, records: Sequence[EvictionRecord], wait: float) -> NextStep | None:
@@ -143,20 +136,10 @@ def _just_left(situation: Situation, records: Sequence[EvictionRecord], wait: fl
     return None
 
 
-def _countdown(situation: Situation, *, due: float, allowed_at: float) -> NextStep:
-    """Say when a pod can move. `due` is when the overload will have lasted long enough."""
-    seconds = until_cycle(situation, max(due, allowed_at))
-    why = " (a rate limit is used up until then)" if allowed_at > due else _why_wait_is_longer(situation)
-    can_move = f"A pod{_in_namespaces(situation.policy)} can move"
-    following = describe_retry(situation, can_move, seconds)
-    return following._replace(sentence=f"{following.sentence.removesuffix('.')}{why}.")
-
-
 def _why_wait_is_longer(situation: Situation) -> str:
-    """Explain what `with_rate_windows` has added to the wait, which is as much as it added to the rate window."""
     policy = situation.policy
-    extra = (situation.reported.overload_wait or 0.0) - policy.buoyancy.deschedule_after
-    if extra <= 0 or situation.awaits_policy:
+    extra = situation.extra_wait
+    if not extra or situation.awaits_policy:
         return ""
     window = DEFAULT_RATE_WINDOW + extra
     # Only a window that was measured tells the scrape interval, and only roughly, since it is rounded up.

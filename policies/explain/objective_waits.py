@@ -2,15 +2,14 @@
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
+from policies.eviction.checks.limits import LIMITS
 from policies.explain.next_steps import (
     RECENT,
     NextStep,
     Wait,
-    block_order,
-    build_line,
     describe_block,
     describe_retry,
-    in_enforced,
+    first_block,
     limits_free_at,
     move_made,
     move_under_way,
@@ -22,8 +21,8 @@ from policies.explain.next_steps import (
 from policies.explain.service_names import objective_rules, service_in
 from policies.explain.situation import BlockedMove, Situation
 from policies.model.rules.load import SOFT_SLO
+from policies.rules.objectives.looks import is_look_due, look_interval
 from policies.values.evictions import EvictionRecord
-from policies.values.resources import CPU
 from policies.values.service_states import ServiceState, state_of
 
 
@@ -49,55 +48,60 @@ def objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[Wait
         if state_of(services[name]) is not ServiceState.MISSED:
             # While its only replica is being replaced, a service is not measured.
             if moving := move_under_way(records.get(name, [])):
-                yield build_line("objective", name, f"{name} missed its objective", moving)
+                yield Wait("objective", name, f"{name} missed its objective", moving)
             continue
         worst = services[name].worst
         trouble = f"{name} misses its objective" + (f" ({worst})" if worst else "")
-        own_records = records.get(name, [])
-        own_blocks = blocked.get(name, [])
-        if moving := move_made(situation, own_records, own_blocks) or why_halted(situation, despite_observing=True):
-            yield build_line("objective", name, trouble, moving)
-            continue
-        why, retry = _next_try(situation, name, own_blocks, free_at)
-        observing = why_halted(situation) or NextStep("")
-        line = build_line("objective", name, trouble, NextStep(f"{observing.sentence} {why}"))
-        yield line._replace(
-            message=f"{line.message} {retry.sentence}", in_seconds=retry.in_seconds, cron_run=retry.cron_run
-        )
+        following = _next_for_miss(situation, name, records.get(name, []), blocked.get(name, []), free_at)
+        yield Wait("objective", name, trouble, following)
+
+
+def _next_for_miss(
+    situation: Situation,
+    name: str,
+    records: Sequence[EvictionRecord],
+    blocked: Sequence[BlockedMove],
+    free_at: Mapping[object, float],
+) -> NextStep:
+    if following := move_made(situation, records, blocked) or why_halted(situation, despite_observing=True):
+        return following
+    following = _next_try(situation, name, blocked, free_at)
+    observing = why_halted(situation)
+    return observing.then(following) if observing else following
 
 
 def _next_try(
     situation: Situation, name: str, blocked: Sequence[BlockedMove], free_at: Mapping[object, float]
-) -> tuple[str, NextStep]:
-    """Return why no pod moves for a service yet, and when Bayplan looks for a move again."""
+) -> NextStep:
+    """Say why no pod moves for a service yet, and when Bayplan looks for a move again."""
     miss = situation.reported.misses.get(name)
     lasts_at = miss.lasts_at if miss else 0.0
     # One pod leaves a node at a time, so a service may have to wait for another's move.
     allowed_at = max(free_at.get(None, 0.0), min(free_at.get(node, 0.0) for node in miss.nodes)) if miss else 0.0
-    if block := min(in_enforced(situation, blocked) or blocked, key=block_order, default=None):
+    if block := first_block(situation, blocked):
         why = describe_block(block)
         due = max(block.until, allowed_at) if block.until else 0.0
     elif allowed_at > max(lasts_at, situation.now):
-        why = "A rate limit is used up."
+        why = NextStep("A rate limit is used up.", causes=((LIMITS, None),))
         due = allowed_at
     else:
-        why = "A pod can move if the miss lasts and its node turns out to be the cause."
-        return why, describe_retry(situation, "Bayplan checks that", until_cycle(situation, lasts_at))
-    return why, describe_retry(situation, "Bayplan tries again", _until_search(situation, until_cycle(situation, due)))
+        can_move = "A pod can move if the miss lasts and its node turns out to be the cause. Bayplan checks that"
+        return describe_retry(situation, can_move, until_cycle(situation, lasts_at))
+    seconds = _until_search(situation, until_cycle(situation, due))
+    return why.then(describe_retry(situation, "Bayplan tries again", seconds))
 
 
 def _until_search(situation: Situation, seconds: float) -> float:
-    """Delay a cycle to the next that searches for cures. While some are blocked, that follows each look at services."""
-    policy = situation.policy
-    reported = situation.reported
-    if reported.interval is None or not policy.protects_services:
+    """Delay a cycle to the next that searches for moves. While some are blocked, that follows each look at services."""
+    signals = situation.policy.signals
+    interval = situation.reported.interval
+    if interval is None or not situation.policy.protects_services:
         return seconds
-    pause = policy.signals.resources[CPU].rate_window
     # Rare scrapes make the looks rarer, but not the pause after each longer.
-    between_looks = pause + max(0.0, (reported.overload_wait or 0.0) - policy.buoyancy.deschedule_after)
-    slack = reported.interval / 2
-    since_look = (situation.now + seconds - situation.tolerances.at + slack) % between_looks - slack
-    return seconds + pause - since_look if slack < since_look < pause else seconds
+    between_looks = look_interval(signals) + situation.extra_wait
+    since_look = (situation.now + seconds - situation.tolerances.at + interval / 2) % between_looks - interval / 2
+    searches = since_look <= interval / 2 or is_look_due(signals, elapsed=since_look)
+    return seconds if searches else seconds + look_interval(signals) - since_look
 
 
 def slo_misses(situation: Situation) -> dict[str, tuple[list[EvictionRecord], list[BlockedMove]]]:
@@ -124,4 +128,4 @@ def slo_lines(situation: Situation, names: Container[str]) -> Iterator[Wait]:
     for name, (records, blocked) in sorted(slo_misses(situation).items()):
         is_open = blocked or move_under_way(records) or observed_move(situation, records)
         if is_open and name in names and (following := next_move(situation, records, blocked)):
-            yield build_line("objective", name, f"{name} missed its objective", following)
+            yield Wait("objective", name, f"{name} missed its objective", following)

@@ -93,6 +93,11 @@ class Situation:
         """Whether the descheduler's last cycle ran under another policy."""
         return self.reported.policy_hash not in {None, self.policy_hash}
 
+    @property
+    def extra_wait(self) -> float:
+        """The seconds that `with_rate_windows` has added for rare scrapes, to the wait and to the rate window alike."""
+        return max(0.0, (self.reported.overload_wait or 0.0) - self.policy.buoyancy.deschedule_after)
+
 
 def find_overloads(contention: NodeContention, policy: Policy) -> dict[str, NodeOverload]:
     """Return the busiest of the nodes that are loaded enough to lose pods, each with the start of its overload."""

@@ -16,10 +16,11 @@ from policies.explain.next_steps import (
     ASK_DOCTOR,
     AWAITS_POLICY,
     HALTS,
+    LONGEST_CAUSE,
     MINUTE,
     NextStep,
     Wait,
-    build_line,
+    because_of,
     lacks_data,
     roughly,
     why_halted,
@@ -27,9 +28,11 @@ from policies.explain.next_steps import (
 from policies.explain.node_waits import node_lines
 from policies.explain.objective_waits import objective_lines, slo_lines, slo_misses
 from policies.explain.situation import Situation
+from policies.model.policy import Policy
+from policies.plans.node_bound_pods import tie_of
 from policies.plans.unreserved import why_out_of_reach
 from policies.scope import PodScope
-from policies.values.formatting import format_duration
+from policies.values.formatting import format_duration, shorten
 from policies.values.pods import Pod
 from policies.values.status import STALE, State
 
@@ -59,7 +62,7 @@ def list_waits(
         *objective_lines(situation, services),
         *slo_lines(situation, services),
         *saturated,
-        *(build_line("pod", str(pod), f"{pod} is Pending", _next_for_pod(situation, pod)) for pod in _pending(pods)),
+        *(Wait("pod", str(pod), f"{pod} is Pending", _next_for_pod(situation, pod)) for pod in _pending(pods)),
         *overloaded,
     ]
 
@@ -79,7 +82,7 @@ def list_cluster_waits(
     waits = list_waits(situation, loads=loads, services=services, pods=_pending(stuck)[:MOST_SUBJECTS])
     # Without metrics no node looks overloaded. An empty list would then read as "all is well".
     if situation.policy.signals.resources and lacks_data(situation) and not is_measured:
-        waits.insert(0, Wait("node", "", HALTS[State.BLIND]))
+        waits.insert(0, Wait("node", "", "", NextStep(HALTS[State.BLIND])))
     return waits
 
 
@@ -95,9 +98,10 @@ def _pending(pods: Iterable[Pod]) -> list[Pod]:
 def _policy_lines(situation: Situation) -> Iterator[Wait]:
     reported = situation.reported
     if reported.state == State.POLICY_REJECTED:
-        yield Wait("policy", "", f"The descheduler rejected the new policy, so nothing moves. {ASK_DOCTOR}")
+        rejected = f"The descheduler rejected the new policy, so nothing moves. {ASK_DOCTOR}"
+        yield Wait("policy", "", "", because_of(reported.state, rejected))
     elif situation.awaits_policy:
-        yield Wait("policy", "", *_next_for_policy(situation))
+        yield Wait("policy", "", "", _next_for_policy(situation))
 
 
 def _next_for_policy(situation: Situation) -> NextStep:
@@ -134,13 +138,21 @@ def _next_for_pod(situation: Situation, pod: Pod) -> NextStep:
 
 def _why_never_planned(situation: Situation, pod: Pod) -> str | None:
     policy = situation.policy
+    scope = PodScope.under(policy, situation.own_namespace, observing=True)
+    out_of_reach = None if policy.plan.trigger == "off" else why_out_of_reach(pod, policy, scope)
+    return out_of_reach or why_no_room_is_made(pod, policy)
+
+
+def why_no_room_is_made(pod: Pod, policy: Policy, *, by_enforce: bool = True) -> str | None:
+    """Return the setting by which no plan for a pod is carried out, leaving out `enforce` unless `by_enforce`."""
     if policy.plan.trigger == "off":
         return "plan.trigger is off"
-    if why := why_out_of_reach(pod, policy, PodScope.under(policy, situation.own_namespace, observing=True)):
-        return why
-    if not policy.acts_in(pod.namespace):
-        return f"it only observes ({policy.why_observing(pod.namespace)})"
-    return None if policy.carries_out_plans else "it only shows plans (plan.mode is observe)"
+    if policy.plan.mode == "observe":
+        return "it only shows plans (plan.mode is observe)"
+    # A pod that is tied to its node needs only the pods in its way to be in `enforce`.
+    namespace = None if tie_of(pod, policy) else pod.namespace
+    acts = policy.moves_pods if namespace is None else policy.acts_in(namespace)
+    return f"it only observes ({policy.why_observing(namespace)})" if by_enforce and not acts else None
 
 
 def _search_for_room(situation: Situation, pod: Pod) -> NextStep:
@@ -156,7 +168,7 @@ def _search_for_room(situation: Situation, pod: Pod) -> NextStep:
         return NextStep("Bayplan checks whether moving other pods would help.")
     if why.startswith("larger than "):
         return NextStep("It is too large for every node that it may run on, so moving other pods cannot help.")
-    return NextStep(f"The last search for room gave no plan: {why.rstrip('.')}.")
+    return NextStep(f"The last search for room gave no plan: {shorten(why.rstrip('.') + '.', LONGEST_CAUSE)}")
 
 
 def _reason_for(pod: Pod, no_plan: str) -> str | None:

@@ -28,6 +28,7 @@ from policies.explain.evaluation import (
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.rules.registry import rules_for
+from policies.values.formatting import format_count
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES, VETOES, Pod, volume_names
 from policies.values.signals import Grid
 from policies.values.surges import SURGE
@@ -35,6 +36,11 @@ from policies.values.surges import SURGE
 _LONGEST_WAIT: Final = 7 * 86_400
 _USABLE: Final = {"ready": True, "cordoned": False, "taints": ()}
 _MOST: Final = 100  # replicas or evictions that a change may add
+_CONDITIONS: Final = {
+    MOVE_FOR_LOAD: " (only if its work and connections may be interrupted)",
+    SURGE: " (only if two copies may run)",
+    SAFE_VOLUMES: " (only if the content may be lost)",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +84,7 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
     """Return the smallest changes that would remove an obstacle to evicting a pod.
 
     If there is no obstacle, return the smallest changes that would create one. If no single change removes all
-    obstacles, the last entry is a combination that removes as many as possible.
+    obstacles, the last entry is a combination that satisfies as many safety checks as possible.
     """
     case = _with_settled_proposals(case, uid)
     before = judge_eviction(case, uid)
@@ -87,19 +93,20 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
         for step, after in _nearest(case, uid, variation, before):
             found.append(_change((step.text,), before, after))
     found.sort(key=lambda change: len(change.leaves))
-    if before.obstacles and found and found[0].leaves:
+    if before.refusals and found and all({*change.leaves} - {NOT_PROPOSED} for change in found):
         steps, left = _combine(case, uid, before)
         found += [_change(tuple(step.text for step in steps), before, left)] if len(steps) > 1 else []
     return found
 
 
 def _combine(case: EvictionCase, uid: str, before: EvictionVerdict) -> tuple[list[_Step], EvictionVerdict]:
-    """Make each change that removes an obstacle. Then drop those that a later one has made needless."""
+    """Make each change that satisfies a safety check. Then drop those that a later one has made needless."""
     steps = []
     changed = case
     left = before
     for variation in _variations(case, uid):
-        if left.obstacles and (found := _nearest(changed, uid, variation, left)):
+        found = _nearest(changed, uid, variation, left) if left.refusals else []
+        if found and _removed(left, found[-1][1]) != {NOT_PROPOSED}:
             step, left = found[-1]
             changed = step.apply(changed)
             steps.append(step)
@@ -200,18 +207,22 @@ def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     yield from _of_annotations(case, pod)
     edits: tuple[tuple[str, str, object, dict[str, Any]], ...] = (
         (f"the pod has schedulerName {scheduler}", "pods", pod.uid, {"scheduler_name": scheduler}),
+        ("its images have fixed versions", "pods", pod.uid, {"floating_tag": ""}),
+        ("it has a readiness probe", "templates", pod.owner and pod.owner.uid, {"probed": True}),
         (f"the rollout of {ref} ends", "workloads", ref, {"rollout": None}),
         (f"{pod.node} is Ready, uncordoned and untainted", "nodes", pod.node, _USABLE),
     )
     for text, *edit in edits:
         yield _Variation(text, lambda case, edit: _edit(case, edit[0], edit[1], **edit[2]), (edit,))
     if ref is not None:
-        yield _Variation(f"{ref} has {{}} more Ready replica(s)", partial(_scale_up, pod), range(1, _MOST))
+        replicas = partial(format_count, noun="more Ready replica")
+        yield _Variation(f"{ref} has {{}}", partial(_scale_up, pod), range(1, _MOST), replicas)
     if check_failed_replacement(unproposed_candidate(case, pod.uid), case.context):
         yield _Variation(f"a new pod of {ref} is Ready", partial(_start_new_pod, pod))
     for pdb in case.context.view.pdbs_of(pod):
         for allowed in (0, 1):
-            yield _Variation(f"PDB {pdb} allows {{}} disruption(s)", partial(_allow, str(pdb)), (allowed,))
+            text = f"PDB {pdb} allows {format_count(allowed, 'disruption')}"
+            yield _Variation(text, partial(_allow, str(pdb)), (allowed,))
 
 
 def _of_annotations(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
@@ -220,8 +231,10 @@ def _of_annotations(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     if kept := kept_volumes(unproposed_candidate(case, pod.uid), case.context):
         values[SAFE_VOLUMES] = ",".join((*volume_names(pod.annotations.get(SAFE_VOLUMES, "")), *kept))
     for key, value in values.items():
-        yield _Variation(f'the pod is annotated {key}: "{{}}"', partial(_annotate, pod.uid, key), (value,))
-    yield _Variation(f'namespace {{}} is annotated {MOVE_FOR_LOAD}: "true"', _annotate_namespace, (pod.namespace,))
+        text = f'the pod is annotated {key}: "{{}}"{_CONDITIONS.get(key, "")}'
+        yield _Variation(text, partial(_annotate, pod.uid, key), (value,))
+    text = f'namespace {{}} is annotated {MOVE_FOR_LOAD}: "true" (only if its pods may be interrupted)'
+    yield _Variation(text, _annotate_namespace, (pod.namespace,))
 
 
 def _annotate(uid: str, key: str, case: EvictionCase, value: str) -> EvictionCase:

@@ -503,6 +503,11 @@ class EvictionRecord(_Facts):
         return self.happened and not self.is_clean_up
 
     @property
+    def awaits_replacement(self) -> bool:
+        """Whether the pod may have been evicted, and the outcome for its replacement is still unknown."""
+        return self.counts and self.verification.landing is Landing.PENDING
+
+    @property
     def hypothetical(self) -> bool:
         """Whether this is an observed eviction of another scheduler's pod, which would never really be evicted."""
         return self.state is RecordState.OBSERVED and (

@@ -86,9 +86,10 @@ class EnrolmentCause(StrEnum):
 
 
 class Message(str):  # noqa: SLOT000  # a string's subclass can have no slots
-    """A text with its cause."""
+    """A text with its cause. `finding` is the text without the advice or remarks at its end, if it has any."""
 
-    cause: StrEnum | None
+    cause: StrEnum | None = None
+    finding: str = ""
 
 
 def with_cause(text: str, cause: StrEnum | None) -> str:
@@ -100,6 +101,19 @@ def with_cause(text: str, cause: StrEnum | None) -> str:
 
 def cause_of(text: str | None) -> StrEnum | None:
     return text.cause if isinstance(text, Message) else None
+
+
+def with_advice(text: str, advice: str) -> str:
+    """Return `text; advice`, which still knows the finding that it began with."""
+    message = Message(f"{text}; {advice}")
+    message.cause = cause_of(advice) or cause_of(text)
+    message.finding = finding_of(text)
+    return message
+
+
+def finding_of(text: str) -> str:
+    """Return a text without its advice."""
+    return (isinstance(text, Message) and text.finding) or text
 
 
 def prefixed(subject: str, text: str) -> str:

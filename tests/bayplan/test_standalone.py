@@ -57,7 +57,7 @@ def test_explain_says_of_each_rule_whether_it_applies(bayplan):
     assert "wants it restarted (rule tooManyRestarts, candidate 1): 7 restarts" in text
     assert "failedPods does not apply: the pod has not failed" in text
     assert "old-in-dev does not apply: out of the rule's scope (scope.namespaces)" in text
-    assert text.startswith("pod default/web-0 on n1: it can be restarted")
+    assert text.startswith("pod default/web-0 on n1: it may be restarted")
     assert not any(word in text for word in ("extender", "signal", "Prometheus"))
 
 

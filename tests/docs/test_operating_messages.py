@@ -29,7 +29,7 @@ def test_a_busy_worker_is_named_once_and_keeps_its_measured_usage(shop):
     for _ in range(4):
         shop.run(15)
         node = words_of(shop, "explain node node-5")
-        assert re.search(r'last cycle shop/sms-worker-\S+: blocked: "worker" in its name', node)
+        assert re.search(r'"worker" in its name, image or command suggests work in progress, and it used up to', node)
         assert "no measurement shows" not in node + words_of(shop, "status -o wide")
 
 
@@ -58,9 +58,9 @@ def test_a_pending_pod_is_told_at_once_that_the_search_gave_no_plan(shop):
     shop.deploy("trainer", [None], cores=7)
     shop.run(90)
 
-    for command in ("status", "explain workload shop/trainer"):
-        assert (
-            "is Pending. The last search for room gave no plan: there is too little free capacity, or the pods in the "
-            "way cannot move (without the extender, a pod moves only if its replacement can start first on another "
-            "node); shop/encoder-"
-        ) in words_of(shop, command)
+    why = (
+        "there is too little free capacity, or the pods in the way cannot move (without the extender, a pod moves only "
+        "if its replacement can start first on another node); shop/encoder-"
+    )
+    assert f"is Pending. The last search for room gave no plan: {why}" in words_of(shop, "status")
+    assert f"no plan places it: {why}" in words_of(shop, "explain workload shop/trainer")

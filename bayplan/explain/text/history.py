@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
+from bayplan.explain.text.causes import StatedCauses
 from bayplan.explain.text.layout import SHOWN, Detail, Json, to_the_second
 from bayplan.terminal import columns
 from policies.values.evictions import REQUEST_PREFIX, Landing, RecordState
@@ -25,29 +26,32 @@ _AS_EXPECTED: Final = {"destination": "yes", "alternative": "no, on another poss
 _LEAST_SHARE: Final = 0.001  # anything less would be printed as 0%
 
 
-def describe_decision(decision: Json) -> str:
-    """Describe what a cycle decided about one pod, or about a problem for which it found no pod."""
-    subject = decision.get("pod", decision.get("trouble"))
-    if "rail" in decision:
-        why = without_pod_name(decision["message"], subject) if "pod" in decision else decision["message"]
-        return f"{subject}: blocked: {why} ({decision['rail']})"
-    what = {"observed": "would move", "surging": "is moving", "unknown": "may have been evicted"}
-    kind = decision["decision"]
-    return f"{subject}: {what.get(kind, kind)}, to {decision.get('destination', 'any node')}"
+def describe_blocked(answer: Json, detail: Detail, stated: StatedCauses) -> list[str]:
+    """Return what blocked the last cycle beyond the checks that have just run. Some need the whole cluster."""
+    lines = []
+    for decision in (answer.get("lastRun") or {}).get("decisions", ()):
+        pod = decision.get("pod")
+        if "rail" in decision and stated.add(decision["rail"], pod):
+            why = without_pod_name(decision["message"], pod) if pod else decision["message"]
+            why = why if stated.add((decision["rail"], why)) else "as above"
+            subject = f"{pod} stayed" if pod else decision.get("trouble", "no pod moved")
+            lines.append(f"{subject}: {why} ({decision['rail']})")
+    return [*lines[: detail.most], *detail.rest(lines)]
 
 
-def describe_descheduler(answer: Json, detail: Detail) -> Iterator[str]:
-    """Yield the descheduler's state, and what its last cycle and its Events say about the subject."""
-    state = answer.get("descheduler", {})
-    if "state" in state:
-        cause = f" ({state['cause']})" if state.get("cause") else ""
-        yield f"state, {to_the_second(state.get('updatedAt'))}: {state['state']}{cause}"
+def describe_log(answer: Json) -> Iterator[str]:
+    """Yield the descheduler's own words: its state, its last cycle and its Events. They repeat other sections."""
+    if "state" in (state := answer.get("descheduler", {})):
+        yield f"state, {to_the_second(state.get('updatedAt'))}: {describe_state(state)}"
     if run := answer.get("lastRun"):
         yield f"last cycle, {to_the_second(run.get('at'))}: {run.get('summary', 'no summary')}"
-        yield from (f"  {describe_decision(decision)}" for decision in run["decisions"][: detail.most])
-        yield from detail.rest(run["decisions"], indent="  ")
     for event in answer.get("events", ()):
         yield f"{event['reason']}, {to_the_second(event['at'])}: {event['message']}"
+
+
+def describe_state(state: Json) -> str:
+    """Return the descheduler's state with its cause."""
+    return f"{state['state']} ({state['cause']})" if state.get("cause") else state["state"]
 
 
 def summarise_plan(plan: Json) -> str:
@@ -64,7 +68,7 @@ def summarise_plan(plan: Json) -> str:
     return f"{steps}, and {pods} {'are' if waiting > 1 else 'is'} left waiting"
 
 
-def describe_plan(plan: Json, detail: Detail) -> Iterator[str]:
+def describe_plan(plan: Json, detail: Detail, stated: StatedCauses) -> Iterator[str]:
     yield f"{plan['phase']}: {plan['reason'] or 'in progress'}"
     if plan["mode"] == "observe":
         yield "it is only observed, so no pod moves"
@@ -76,6 +80,8 @@ def describe_plan(plan: Json, detail: Detail) -> Iterator[str]:
     for condition in plan["conditions"] or ():
         if detail.wide or condition["status"] != "True":
             yield f"{condition['type']}: {condition['status']} ({condition['reason']}) {condition['message']}"
+    for entry in plan["entries"]:
+        stated.add(entry["reason"], entry["pod"])
     steps = [[entry[key] or "-" for key in _STEP] for entry in plan["entries"]]
     yield from ["", *columns([_STEP, *steps])] if steps else ()
 
@@ -87,29 +93,31 @@ def summarise_record(record: Json) -> str:
     return f"{record['pod']} from {record['node']}: {outcome}"
 
 
-def describe_records(records: Sequence[Json], detail: Detail, *, titles_only: bool) -> Iterator[str]:
+def describe_records(
+    records: Sequence[Json], detail: Detail, stated: StatedCauses, *, titles_only: bool = False
+) -> Iterator[str]:
     """Yield the newest evictions, each with its reason and its result unless `titles_only` is set."""
     for record in records[: detail.most]:
-        yield f"{to_the_second(record['at'])} {summarise_record(record)} (record {record['name']})"
+        summary = f" {summarise_record(record)}" if stated.add(record["name"]) else ""
+        yield f"{to_the_second(record['at'])}{summary} (record {record['name']})"
         if not titles_only:
-            rows = _story(record) | (_figures(record) if detail.wide else {})
+            rows = _story(record, stated) | (_figures(record) if detail.wide else {})
             yield from columns([("", label, text) for label, text in rows.items() if text])
     yield from detail.rest(records)
 
 
-def _story(record: Json) -> dict[str, str | None]:
-    surge = record["surge"] or {}
+def _story(record: Json, stated: StatedCauses) -> dict[str, str | None]:
     benefit = record["benefit"]
-    result = benefit["message"] + ("" if benefit["final"] else " so far") if benefit else record["effect"]
+    is_new = not stated.has(record["rule"], record["pod"]) and stated.add(record["reason"], record["pod"])
     return {
-        "why": f"{record['reason']} (rule {record['rule']})",
+        "why": f"{record['reason']} (rule {record['rule']})" if is_new else None,
         "the pod": _usage(record["evidence"]),
-        "chosen node": record["destination"],
-        "progress": surge.get("message"),
+        "chosen node": None if record["destination"] == record["replacementNode"] else record["destination"],
+        "progress": (record["surge"] or {}).get("message"),
         "API server": None if record["state"] in {RecordState.ACCEPTED, RecordState.OBSERVED} else record["answer"],
-        "outcome": record["landing"] and Landing(record["landing"]).in_words,
+        "outcome": None if record["landing"] in {None, Landing.MOVED} else Landing(record["landing"]).in_words,
         "replacement": record["replacement"] and f"{record['replacement']} on {record['replacementNode'] or 'no node'}",
-        "result": result,
+        "result": benefit["message"] + ("" if benefit["final"] else " so far") if benefit else record["effect"],
     }
 
 

@@ -11,6 +11,7 @@ from policies.values import cluster
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_share
+from policies.values.messages import with_advice
 from policies.values.workload_kinds import KINDS, WATCHED, traits_of
 
 PAUSED: Final = "paused"
@@ -30,7 +31,7 @@ def check_paused(_candidate: Candidate, context: EvictionContext) -> Refusal | N
     if not is_paused(context.policy, context.controls):
         return None
     if (pause := context.controls.pause) is not None:
-        return Refusal(PAUSED, f"{pause}; run `bayplan resume` to continue", Scope.CLUSTER)
+        return Refusal(PAUSED, with_advice(str(pause), "run `bayplan resume` to continue"), Scope.CLUSTER)
     return Refusal(PAUSED, "eviction.paused is set in the policy", Scope.CLUSTER)
 
 

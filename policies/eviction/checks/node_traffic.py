@@ -7,6 +7,7 @@ from policies.eviction.checks.surge import name_opt_ins
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
+from policies.values.messages import with_advice
 from policies.values.pods import MOVE_FOR_LOAD, Pod
 from policies.values.services import selecting
 
@@ -26,7 +27,7 @@ def check_node_traffic(candidate: Candidate, context: EvictionContext) -> Refusa
     if opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
         return None
     advice = f"if connections may be lost, annotate it {name_opt_ins(candidate, context)}"
-    return Refusal(NODE_TRAFFIC, f"{pod}: clients reach it through its node, because {way}; {advice}")
+    return Refusal(NODE_TRAFFIC, with_advice(f"{pod}: clients reach it through its node, because {way}", advice))
 
 
 def _way_through_node(pod: Pod, cluster: Cluster) -> str | None:

@@ -11,6 +11,7 @@ from policies.model.policy import Policy
 from policies.values.cluster import Node
 from policies.values.evictions import Action, Candidate, Refusal, Scope, Urgency
 from policies.values.handover import NODE_POOL
+from policies.values.messages import with_advice
 from policies.values.node_groups import is_in_node_group
 from policies.values.plans import CONSOLIDATION, RELIEF, RULE
 from policies.values.pods import (
@@ -50,8 +51,9 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     # The kubelet has already given up the volumes of a pod that has ended.
     released = released or candidate.action is Action.CLEAN_UP
     if pod.local_storage and not released and (kept := kept_volumes(candidate, context)):
-        why = _described(kept, pod) + _override(kept, pod)
-        return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {why}")
+        why = f"local storage on {candidate.node}: {_described(kept, pod)}"
+        advice = _override(kept, pod)
+        return Refusal(LOCAL_STORAGE, with_advice(why, advice) if advice else why)
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
     return Refusal(LOCAL_STORAGE, f"these PVCs would be deleted with the pod: {', '.join(claims)}") if claims else None
 
@@ -90,7 +92,7 @@ def _override(kept: Mapping[str, list[str]], pod: Pod) -> str:
     if kept.keys() - {volume.name for volume in pod.node_volumes}:
         return ""
     names = ",".join((*volume_names(pod.annotations.get(SAFE_VOLUMES, "")), *kept))
-    return f'; if the content may be lost, annotate its pods {SAFE_VOLUMES}: "{names}"'
+    return f'if the content may be lost, annotate its pods {SAFE_VOLUMES}: "{names}"'
 
 
 def _described(kept: Mapping[str, list[str]], pod: Pod) -> str:

@@ -37,6 +37,7 @@ from policies.values.cluster import Workload
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, ObstacleKind, SurgeObstacle
 from policies.values.formatting import format_duration
 from policies.values.index import ClusterIndex
+from policies.values.messages import with_advice
 from policies.values.plans import RULE
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
@@ -341,7 +342,7 @@ def _no_probe(pod: Pod, workload: Workload, context: EvictionContext) -> str | N
         return f"{why}; also, {objection}"
     needs_annotation = find_second_writer(pod, workload, context.cluster) or why_store_runs_alone(pod, workload)
     change = "annotate it" if needs_annotation else "add a probe or annotate it"
-    return f'{why}; if two copies may run, {change} {SURGE}: "true"'
+    return with_advice(why, f'if two copies may run, {change} {SURGE}: "true"')
 
 
 def _second_writer(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:

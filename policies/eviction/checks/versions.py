@@ -8,6 +8,7 @@ from policies.eviction.checks.surge import name_opt_ins
 from policies.eviction.checks.surge_history import find_version_change
 from policies.eviction.context import EvictionContext
 from policies.values.evictions import Candidate, Refusal
+from policies.values.messages import with_advice
 from policies.values.pods import MOVE_FOR_LOAD, Pod
 
 FLOATING_TAG: Final = "floating-tag"
@@ -27,7 +28,8 @@ def check_floating_tag(candidate: Candidate, context: EvictionContext) -> Refusa
     if opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
         return None
     why = f'an image has the tag "{pod.floating_tag}", so a new pod may get another version'
-    return Refusal(FLOATING_TAG, f"{pod}: {why}; pin the image, or annotate it {name_opt_ins(candidate, context)}")
+    advice = f"pin the image, or annotate it {name_opt_ins(candidate, context)}"
+    return Refusal(FLOATING_TAG, with_advice(f"{pod}: {why}", advice))
 
 
 def check_other_version(candidate: Candidate, context: EvictionContext) -> Refusal | None:

@@ -7,6 +7,7 @@ from policies.eviction.checks.surge import name_opt_ins
 from policies.eviction.checks.work_in_progress import can_be_seen_idle, describe_work, may_be_worker
 from policies.eviction.context import EvictionContext
 from policies.values.evictions import Candidate, Refusal, Urgency
+from policies.values.messages import with_advice
 from policies.values.pods import MOVE_FOR_LOAD
 
 WORK_IN_PROGRESS: Final = "work-in-progress"
@@ -30,7 +31,7 @@ def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Re
     if exempt(candidate, context):
         return None
     advice = f"to move it anyway, annotate it {name_opt_ins(candidate, context)}"
-    return Refusal(WORK_IN_PROGRESS, f"{candidate.pod}: {work}; {advice}")
+    return Refusal(WORK_IN_PROGRESS, with_advice(f"{candidate.pod}: {work}", advice))
 
 
 def moves_only_while_idle(candidate: Candidate, context: EvictionContext) -> bool:

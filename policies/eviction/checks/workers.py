@@ -7,6 +7,7 @@ task, and a second copy may do each task twice.
 from policies.eviction.checks.stateful import is_single, opts_in
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import SERVICES, Cluster, Workload
+from policies.values.messages import with_advice
 from policies.values.pods import Pod
 from policies.values.services import selecting
 from policies.values.state_signs import RUNS_ONCE
@@ -53,7 +54,8 @@ def why_worker_runs_alone(pod: Pod, workload: Workload, context: EvictionContext
     why = _find_word(pod, cluster) if has_service(pod, cluster) else describe_no_service(cluster)
     if why is None:
         return None
-    return f'{why}, so a second copy might do its work twice; if two copies may run, annotate it {SURGE}: "true"'
+    advice = f'if two copies may run, annotate it {SURGE}: "true"'
+    return with_advice(f"{why}, so a second copy might do its work twice", advice)
 
 
 def _find_word(pod: Pod, cluster: Cluster) -> str | None:

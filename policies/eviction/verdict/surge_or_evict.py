@@ -22,7 +22,7 @@ from policies.eviction.checks.surge import ask_for_obstacle, find_obstacle, why_
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE, UNSAFE_LANDING
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
-from policies.values.messages import prefixed
+from policies.values.messages import prefixed, with_advice
 from policies.values.pods import MOVE_FOR_LOAD
 
 type Check = Callable[[Candidate], Victim | Refusal]
@@ -87,9 +87,9 @@ def explain_no_surge(refusal: Refusal, obstacle: SurgeObstacle) -> Refusal:
     """If a surge would have avoided a refusal, append why the pod cannot surge, and the opt-in if that would help."""
     if refusal.check not in _LIFTED:
         return refusal
-    message = prefixed(f"{refusal.message}; its replacement cannot start first", obstacle.message)
+    message = with_advice(refusal.message, prefixed("its replacement cannot start first", obstacle.message))
     if refusal.check == EVICTS_FIRST and obstacle.kind is not ObstacleKind.BUSY:
-        message += f'; to let it be evicted first, annotate it {MOVE_FOR_LOAD}: "true"'
+        message = with_advice(message, f'to let it be evicted first, annotate it {MOVE_FOR_LOAD}: "true"')
     return replace(refusal, message=message, no_surge=obstacle)
 
 

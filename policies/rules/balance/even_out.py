@@ -36,6 +36,7 @@ from policies.rules.balance.skew import ReplicaSkew, maybe_concentrated, maybe_p
 from policies.rules.base import Rule, RuleInput
 from policies.values.cluster import Workload, WorkloadRef
 from policies.values.evictions import Candidate, ObstacleKind, Proposal, Refusal, Scope
+from policies.values.messages import with_advice
 from policies.values.pods import Pod
 
 _TROUBLE: Final = "piled-up pods"
@@ -178,7 +179,8 @@ def _find_protection(candidate: Candidate, context: EvictionContext) -> Refusal 
     """Return what keeps a pod from surging for longer than a few minutes."""
     obstacle = find_obstacle(candidate, context)
     if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:
-        return Refusal(NEEDS_SURGE, f"{_ONLY_SURGES}; its replacement cannot start first: {obstacle.message}")
+        message = with_advice(_ONLY_SURGES, f"its replacement cannot start first: {obstacle.message}")
+        return Refusal(NEEDS_SURGE, message, no_surge=obstacle)
     return next(filter(None, (check.run(candidate, context) for check in _PROTECTING)), None)
 
 

@@ -1,6 +1,7 @@
 """`bayplan explain` on a snapshot, and on a cluster whose extender or Prometheus is out of reach."""
 
 import json
+import re
 from contextlib import nullcontext
 from dataclasses import replace
 
@@ -11,6 +12,7 @@ from bayplan.explain.printing import _gaps, render
 from bayplan.explain.text.layout import Detail
 from bayplan.explain.text.sparklines import sparkline
 from policies.drains.preview import Outcome
+from policies.explain.next_steps import NextStep, Wait, because_of
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
@@ -66,7 +68,7 @@ def saved(tmp_path, monkeypatch):
 def test_a_pod_of_a_snapshot_has_a_destination_grouped_nodes_and_what_is_missing(saved):
     text = explain("pod", "default/web-0", "-owide", *saved())
     in_order = (
-        "could move to n3",
+        "could go to n3",
         "(its own)",
         "n2  headroom 0.05",
         "7 allowed",
@@ -148,7 +150,7 @@ def test_an_eviction_shows_the_overload_that_it_has_removed(saved):
 
 
 def test_a_node_and_an_eviction_are_explained_offline(saved):
-    assert explain("node", "n1", *saved()).count("it stays unless Bayplan finds a reason to move it") == 3
+    assert explain("node", "n1", *saved()).count("it may move, if Bayplan finds a reason") == 3
     assert "n1's highest load went from 110% to 70% or less" in explain("eviction", "uid-gone", *saved())
 
 
@@ -158,7 +160,7 @@ def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(sa
     lines = [" ".join(line.split()) for line in explain("node", "n1", *options).splitlines()]
 
     assert lines[4:7] == ["Summary", "load cpu 120%", "top users default/app0-0 uses 1 CPU, requests 0.25"]
-    assert lines[9] == "pods 12 in all, 12 that may not move"
+    assert lines[9] == "pods 12 in all, none may move"
     assert "ready-floor (12)" in lines[10]
     assert "and 9 other pods (--all)" in lines
     assert explain("node", "n1", "--all", *options).count("it stays") == 12
@@ -248,9 +250,9 @@ def test_a_live_node_could_go_if_nothing_pins_it_and_the_descheduler_says_so(api
     report = {"at": "2027-01-15T08:00:00Z", "mode": "observe", "removable": [{"name": "n3", "moves": 1}]}
     api.answers["deschedulerreports"] = {"status": {"consolidation": report}}
 
-    assert "no pod pins it; `bayplan plan solve --consolidate --live`" in unreported
+    assert "no pod blocks its removal; `bayplan plan solve --consolidate --live`" in unreported
     assert "it could go, for 1 move" in explain("node", "n3")
-    assert "it pins n1" in explain("pod", "default/web-0")
+    assert "it blocks the removal of its node for now (pdb)" in explain("pod", "default/web-0")
 
 
 def test_placement_that_could_be_better_is_judged_with_all_nodes(api):
@@ -311,18 +313,22 @@ def test_a_plan_is_shown_with_its_own_evictions(api):
     api.server.put(encode_plan(plan, OWN), encode_record(RECORD, OWN), encode_record(other, OWN))
     text = explain("plan", "p")
     assert "Aborted: somebody asked" in text
-    assert (text.count("makes room"), text.count("congestion")) == (2, 0)
+    assert (text.count("makes room"), text.count("congestion")) == (1, 0)
 
 
 def test_a_refusal_that_needs_the_whole_cluster_is_taken_from_the_last_cycle(api):
     api.server.put(*raw_workload("free", nodes=("n1", "n2", "n2")))
     lines = [
-        {"decision": "refused", "node": node, "rail": check, "message": ""}
+        {"decision": "refused", "node": node, "rail": check, "message": "too few nodes are measured"}
         for node, check in (("n2", "other"), ("n1", "coverage"))
     ]
     run = {"at": "2026-01-01T00:00:00Z", "summary": "", "decisions": lines}
     api.answers["deschedulerreports"] = {"status": {"lastRun": run}}
-    assert "nothing blocks a move now, but the last cycle was blocked (coverage)" in explain("pod", "default/free-0")
+
+    text = explain("pod", "default/free-0")
+
+    assert text.startswith("pod default/free-0 on n1: it may move now, but the last cycle was blocked\n")
+    assert "Blocked in the last cycle\n  no pod moved: too few nodes are measured (coverage)\n" in text
 
 
 def test_a_pod_that_the_active_plan_moves_is_not_said_to_stay(api, monkeypatch):
@@ -341,7 +347,7 @@ def test_a_pause_is_a_check_with_who_and_why(api):
     text = explain("pod", "default/web-0")
     assert "paused by oncall at 2027-01-15T08:00:00Z: etcd upgrade" in text
     assert "`bayplan resume` is run" in text
-    assert "state, T: acting (all is well)" in text
+    assert "state, T: acting (all is well)" in explain("pod", "default/web-0", "-owide")
 
 
 def test_a_sparkline_marks_breaches_and_gaps_and_keeps_a_short_peak():
@@ -367,7 +373,11 @@ def test_a_replacement_without_marks_says_first_why_it_is_here(api):
     moved = make_record("web-9", node="n3", state=RecordState.ACCEPTED, workload=ref, verification=landed, reason="hot")
     api.server.put(encode_record(moved, OWN))
 
-    assert "web-0 replaces default/web-9, moved off n3 (buoyancy): hot" in explain("pod", "default/web-0")
+    _, arrival, *_ = explain("pod", "default/web-0").split("\n\n")
+
+    assert re.fullmatch(
+        r"Why it is here\n .* default/web-9 from n3: evicted .*\n +why +hot \(rule buoyancy\)\n.*", arrival
+    )
     assert "Why it is here" not in explain("pod", "default/web-1")
 
 
@@ -462,7 +472,7 @@ def test_a_plan_begins_with_its_moves_and_who_is_left_waiting(api, unplaced, lef
 def test_what_bayplan_waits_for_comes_right_under_the_first_line(saved):
     answer = json.loads(explain("pod", "default/web-0", "-ojson", *saved()))
     answer["eviction"] |= {"proposed": False, "notEvaluated": [], "notProposed": []}
-    answer["waiting"] = [{"kind": "node", "name": "n1", "message": "A pod moves in about 4 min.", "inSeconds": 240}]
+    answer["waiting"] = [Wait("node", "n1", "", NextStep("A pod moves in about 4 min.", 240)).as_json()]
 
     lines = [*render(answer, everything=False)]
 
@@ -499,6 +509,7 @@ def test_a_node_says_once_that_bayplan_only_observes(saved):
     snapshot, _ = saved()
     answer = json.loads(explain("node", "n1", "-ojson", snapshot))
     assert "only observes" in answer["enforce"]["message"]
-    answer["waiting"] = [{"kind": "observing", "message": "Nothing will move, because Bayplan only observes."}]
+    observing = because_of("observing", "Nothing will move, because Bayplan only observes.")
+    answer["waiting"] = [Wait("node", "n1", "n1 is at 120% CPU", observing).as_json()]
 
     assert "\n".join(render(answer, everything=False)).count("only observes") == 1

@@ -1,4 +1,4 @@
-"""`explain` lists changes that would let a pod move only if there is a reason to move it."""
+"""`explain` lists the changes that satisfy the safety checks, and not the load that would give a reason to move."""
 
 from pathlib import Path
 from types import SimpleNamespace
@@ -10,19 +10,24 @@ from bayplan.explain.text import moves
 from policies.explain.evaluation import NOT_PROPOSED
 
 SNAPSHOT = Path(__file__).parents[2] / "stored/inputs/snapshot-4ea31606.json"
-USELESS = [{"changes": ["80s pass"], "lifts": ["min-age"], "leaves": ["limits", NOT_PROPOSED]}]
+CHANGES = [
+    {"changes": ["80s pass"], "lifts": ["min-age"], "leaves": ["limits", NOT_PROPOSED]},
+    {"changes": ["cpu on n1 stays 26% higher"], "lifts": [NOT_PROPOSED], "leaves": ["limits", "min-age"]},
+    {"changes": ["80s pass", "a limit is raised"], "lifts": ["limits", "min-age"], "leaves": [NOT_PROPOSED]},
+]
 
 
-def test_changes_that_cannot_help_are_left_out():
-    lines = [*moves._what_if(USELESS, SimpleNamespace(wide=False))]
+def test_only_the_changes_that_are_enough_are_shown():
+    lines = [*moves._what_if(CHANGES, SimpleNamespace(wide=False))]
 
-    assert lines == ["no change of the safety checks, because it has no reason to move now"]
+    assert lines == ["if 80s pass", "  and a limit is raised: it may move"]
 
 
-def test_wide_output_keeps_them():
-    lines = [*moves._what_if(USELESS, SimpleNamespace(wide=True))]
+def test_wide_output_has_the_others_too():
+    lines = [*moves._what_if(CHANGES, SimpleNamespace(wide=True))]
 
-    assert lines == ["if 80s pass: clears min-age; it still stays (limits, no reason to move it)"]
+    assert lines[0] == "if 80s pass: clears min-age; it still stays (limits)"
+    assert lines[1].startswith("if cpu on n1 stays 26% higher")
 
 
 def explain_saved(policy):

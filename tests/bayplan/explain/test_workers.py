@@ -52,7 +52,8 @@ def test_without_the_right_to_list_services_nothing_is_said_to_lack_one(api):
 
     assert "no Service selects" not in printed
     assert answer["pods"][0]["rails"][0]["rail"] == "unreadable"
-    assert answer["drain"]["pods"][0]["withDrains"] == {"outcome": "unknown", "message": "services could not be read"}
+    drained = answer["drain"]["pods"][0]["withDrains"]
+    assert (drained["outcome"], drained["message"]) == ("unknown", "services could not be read")
 
 
 def test_a_team_is_told_the_annotation_until_its_namespace_has_it(api):

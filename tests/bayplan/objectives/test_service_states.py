@@ -152,7 +152,7 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
 
     guess = r"this service is taken to do well on nodes below \d+% CPU, which is a guess so far"
     assert re.search(rf"shop/web \(missed by 1 of 1\): p99 \d+ ms against 250; {guess}", text)
-    assert re.search(r"only observes .+ shop/\S+ stays: .+ Bayplan tries again", text)
+    assert re.search(r"but none may move\nBayplan tries again .+\nBayplan only observes", text)
     assert re.search(r"wants it moved \(rule objectives.*only a trial of one pod can show", text)
 
 

@@ -187,11 +187,11 @@ def test_assess_answers_without_or_tools(tmp_path):
 @pytest.mark.parametrize(
     ("subject", "words"),
     [
-        ("pod default/web-0", "it pins n1: local-storage"),
-        ("pod default/db-0", "it pins n2 for now: min-age"),
-        ("pod default/api-0", "it does not pin n1: no safety check keeps it there"),
-        ("pod default/logs-n1", "it does not pin n1: it goes with its node"),
-        ("node n1", "it stays: 1 pod pins it default/web-0 local-storage"),
+        ("pod default/web-0", "it blocks the removal of its node (local-storage)"),
+        ("pod default/db-0", "it blocks the removal of n2 for now: too young"),
+        ("pod default/api-0", "it does not block the removal of n1: no safety check keeps it there"),
+        ("pod default/logs-n1", "it does not block the removal of n1: it goes with its node"),
+        ("node n1", "it stays: its removal is blocked by 1 pod default/web-0 local-storage"),
         ("node n3", "it could go, for 2 moves"),
     ],
 )

@@ -7,6 +7,7 @@ import pytest
 
 from bayplan.status import printing
 from bayplan.status.phrases import Phrases
+from policies.explain.next_steps import NextStep, Wait
 from sources.kube.api import Forbidden
 from sources.kube.decode.fields import rfc3339
 from tests.bayplan.status.installation import assert_fits_one_screen, status, wide_status
@@ -34,7 +35,7 @@ def render(found, *, wide=False, command=""):
 
 
 def waits(kind, *names):
-    return [{"kind": kind, "name": name, "message": WAIT, "inSeconds": 240} for name in names]
+    return [Wait(kind, name, "", NextStep(WAIT, 240)).as_json() for name in names]
 
 
 def load(*hot, source="prometheus"):

@@ -5,11 +5,12 @@ from dataclasses import replace
 import pytest
 
 from policies.explain.situation import BlockedMove, NodeOverload, Reported, Situation
-from policies.explain.waiting import list_cluster_waits
+from policies.explain.waiting import list_cluster_waits, why_no_room_is_made
 from policies.model.loading import load
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.resources import Resources
 from policies.values.status import WAITS_FOR_REPLICA
 from policies.values.tolerances import Service, Tolerances
 from sources.kube.report.waiting import decode_reported
@@ -55,13 +56,26 @@ def block(check, pod=None, message="", **more):
 def test_rare_scrapes_are_named_as_the_cause_of_a_longer_wait():
     (wait,) = waits(reported=replace(ACTING, overload_wait=360.0))
 
+    message = (
+        "node-2 has been overloaded for 2 min. A pod can move in about 4 min "
+        "(the wait is 3 min longer because Prometheus scrapes about once a minute)."
+    )
     assert wait.as_json() == {
         "kind": "node",
         "name": "node-2",
-        "message": "node-2 has been overloaded for 2 min. A pod can move in about 4 min "
-        "(the wait is 3 min longer because Prometheus scrapes about once a minute).",
+        "message": message,
         "inSeconds": 240,
+        "outlook": message,
+        "cronRun": None,
+        "causes": [],
     }
+
+
+def test_a_line_names_the_cause_that_it_quotes():
+    (wait,) = waits(reported=blocked(block("pdb", "a/web", "PDB a/web allows 0")))
+
+    assert wait.as_json()["causes"] == [{"reason": "pdb", "pod": "a/web"}]
+    assert wait.message == f"node-2 is at 120% CPU. {wait.as_json()['outlook']}"
 
 
 @pytest.mark.parametrize(
@@ -87,7 +101,7 @@ def test_a_policy_that_was_set_a_minute_ago_is_on_its_way():
     policy, node = waits(reported=observing, policy_changed_at=NOW - 60)
 
     assert policy.message == "A new policy is on its way to the descheduler. It should take effect within 2 min."
-    assert (policy.kind, policy.in_seconds) == ("policy", 75)
+    assert (policy.kind, policy.following.in_seconds) == ("policy", 75)
     assert node.message.endswith("What happens next depends on the new policy, which has not taken effect yet.")
 
 
@@ -112,7 +126,7 @@ def test_no_time_is_stated_while_the_descheduler_cannot_act(state, expected):
     (wait,) = waits(reported=replace(ACTING, state=state))
 
     assert wait.message.startswith(f"node-2 is at 120% CPU. {expected}")
-    assert wait.in_seconds is None
+    assert wait.following.in_seconds is None
 
 
 def test_missing_metrics_do_not_look_like_a_calm_cluster():
@@ -158,7 +172,7 @@ def test_a_cron_job_gets_no_exact_time():
     (wait,) = waits(reported=replace(ACTING, interval=None))
 
     assert wait.message.endswith("A pod can move at the CronJob's first run after another 1 min.")
-    assert wait.in_seconds is None
+    assert wait.following.in_seconds is None
 
 
 def test_the_report_of_an_earlier_release_gives_a_line_without_a_time():
@@ -167,7 +181,7 @@ def test_the_report_of_an_earlier_release_gives_a_line_without_a_time():
     (wait,) = waits(reported=decode_reported({"state": "acting", "lastRun": run}, now=NOW))
 
     assert wait.message.endswith("A pod can move once that has lasted 3 min, or longer if scrapes are rare.")
-    assert wait.in_seconds is None
+    assert wait.following.in_seconds is None
 
 
 @pytest.mark.parametrize(
@@ -180,6 +194,14 @@ def test_the_report_of_an_earlier_release_gives_a_line_without_a_time():
 )
 def test_a_pending_pod_is_told_whether_bayplan_makes_room(settings, expected):
     assert line(settings, loads={"n1": {"cpu": 0.1}}, pods=[PENDING]) == f"default/big-0 is Pending. {expected}"
+
+
+def test_a_pod_that_is_tied_to_its_node_gets_room_although_its_namespace_is_not_in_enforce():
+    tied = replace(PENDING, node="n1", deferred=Resources({"cpu": 1000}))
+    policy = load("preset: recommended-v2\nenforce: [shop]", file="policy.yaml").policy
+
+    assert why_no_room_is_made(PENDING, policy) == "it only observes (default is not in enforce)"
+    assert why_no_room_is_made(tied, policy) is None
 
 
 def test_a_plan_is_named_for_the_pod_that_it_places_and_the_node_that_it_relieves():
@@ -230,7 +252,7 @@ def test_no_time_is_stated_while_some_moves_are_held_back(status, expected, bloc
     (wait,) = waits(reported=replace(timed, blocked=blocks))
 
     assert wait.message.startswith(f"node-2 is at 120% CPU. {expected}")
-    assert wait.in_seconds is None
+    assert wait.following.in_seconds is None
 
 
 def test_a_cron_job_moves_at_its_next_run_once_the_wait_is_over():

@@ -48,7 +48,12 @@ def test_every_check_is_named_and_a_combination_lifts_them_all():
     assert found["eviction.minReadyReplicas is 0"] == ("min-age", "veto")
     assert found["eviction.minPodAge is 100s"] == ("ready-floor", "veto")
     removed = "bayplan.dev/no-evict is removed from the pod and karpenter.sh/do-not-evict is removed from the pod"
-    assert found[f"200s pass + {removed} + Deployment default/web has 2 more Ready replica(s)"] == ()
+    assert found[f"200s pass + {removed} + Deployment default/web has 2 more Ready replicas"] == ()
+
+
+def test_a_combination_does_not_ask_for_more_load():
+    found = leaves(make_case(load=0.8, replicas=1, ready_since=NOW - 100))
+    assert found["200s pass + Deployment default/web has 2 more Ready replicas"] == ("not-proposed",)
 
 
 def test_the_load_at_which_a_rule_would_want_it_is_found():
@@ -96,7 +101,7 @@ def test_a_node_without_signals_is_not_taken_for_idle(load, proposed):
 
 def test_a_volume_is_released_by_its_annotation_and_not_for_all_pods():
     found = leaves(make_case(local_storage=("work",), node_volumes=(NodeVolume(name="work", mounts=("/work",)),)))
-    assert found[f'the pod is annotated {SAFE_VOLUMES}: "work"'] == ()
+    assert found[f'the pod is annotated {SAFE_VOLUMES}: "work" (only if the content may be lost)'] == ()
     assert [change for change in found if "discardEmptyDirs" in change] == []
 
 

@@ -292,7 +292,7 @@ def test_commands_name_the_list_and_neither_label_nor_mode(teams, tmp_path, list
     waiting = ask("explain workload shop/large --snapshot")
     assert (needs in waiting, "Bayplan acts in shop" in waiting) == (True, bool(listed))
     running = ask(f"explain pod search/{teams.pods('index')[0]['metadata']['name']} --snapshot")
-    assert "it stays unless Bayplan finds a reason to move it (only observed)" in running
+    assert "it may move, if Bayplan finds a reason" in running
     assert "Bayplan only observes moves in search" in running
     assert "enforce" in ask("plan solve --consolidate")
     assert "observe" in ask("explain node n1 --snapshot")

@@ -74,7 +74,7 @@ def hot(observed, monkeypatch):
         ("status -owide", "steering observe steering.by: a replacement gets a preferred node; enrolled now: none"),
         ("assess", "1 node is overloaded now"),
         ("explain node hot", "Bayplan moves no pod to it, but the scheduler may place new ones"),
-        ("explain workload shop/web", "would not choose its replacement's node: out of scope: shop is not in enforce"),
+        ("explain workload shop/web -owide", "not choose its replacement's node: out of scope: shop is not in enforce"),
         ("plan solve --live --consolidate", "using the load that Bayplan's services measured"),
     ],
 )
@@ -112,8 +112,8 @@ def test_explain_follows_a_move_and_says_what_keeps_the_next_from_being_steered(
     connect(monkeypatch, site)
     explain = "explain", "pod", f"shop/{site.steered()[0]['metadata']['name']}"
 
-    assert "Bayplan chose calm for it, and it was scheduled there if Bayplan moved it" in run(*explain)
-    assert "its replacement would prefer the checked node" in run(*explain)
+    assert "Bayplan chose calm for it, and it was scheduled there if Bayplan moved it" in run(*explain, "-owide")
+    assert "its replacement would prefer the checked node" in run(*explain, "-owide")
     site.kill_webhooks()
     site.run(10)
     assert "would not choose its replacement's node: no live replica" in run(*explain)
