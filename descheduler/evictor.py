@@ -141,7 +141,7 @@ def classify(error: api.ApiError) -> EvictionAnswer:
         return EvictionAnswer(AnswerKind.DENIED, f"{error.status} {error.message}")
     kind = _begun(error) or _of_budget(error) or _of_status(error)
     causes = [cause.message for cause in error.causes if cause.reason == BUDGET_CAUSE and cause.message]
-    text = "; ".join(causes) or _ADMISSION_POLICY.sub(r"refused by the fence \1: ", error.message)
+    text = "; ".join(causes) or _ADMISSION_POLICY.sub(r"blocked by the admission policy \1: ", error.message)
     return EvictionAnswer(kind, text, error.retry_after, timed_out=isinstance(error, api.GatewayTimeout))
 
 

@@ -347,7 +347,7 @@ class Consolidator:
 def _why_too_slow(name: str, moves: Sequence[Move], context: EvictionContext) -> str | None:
     """Return why a node could not be emptied in time if it were closed now, or None."""
     if (until := rests_until(context.cluster.nodes[name]) or 0.0) > context.now:
-        return f"it rests for another {format_duration(until - context.now)}"
+        return f"it is backing off for another {format_duration(until - context.now)}"
     if not moves:
         return None
     within = context.policy.plan.consolidation.remove_within

@@ -37,7 +37,7 @@ _NODE_AIMS: Final = (
 )
 _ZONES: Final = "that could leave its workload in fewer zones (plan.consolidation.keepZones)"
 _ACCELERATORS: Final = "no ordinary pod is moved to idle accelerators"
-_PREFERENCES: Final = "it suits preferences less well, which an enabled rule would then mend"
+_PREFERENCES: Final = "it suits preferences less well, which an enabled rule would then fix"
 _PARTNER: Final = "another pod has an affinity to it where it is"
 _ORIGINAL: Final = "the pod's own affinity or spread keeps its replacement from there while it runs"
 

@@ -63,7 +63,7 @@ def pinned(pins: Collection[Pin]) -> Stay:
     """Return the reason for a node to stay that some pods give."""
     first, *others = ordered = sorted(pins, key=lambda pin: (not pin.lasting, pin.pod))
     more = f" (and {len(others)} more)" if others else ""
-    message = f"{first.pod}{more} pins it: {first.check}: {first.message}"
+    message = f"{first.pod}{more} blocks its removal: {first.check}: {first.message}"
     return Stay(reason=StayReason.PINNED, message=message, pins=tuple(ordered))
 
 

@@ -63,7 +63,7 @@ def status_of(
             causes.setdefault(State.STOPPED, refusal)
     if context.observing:
         halt = next(cluster_halts(replace(context, observing=False)), None)
-        remark = "" if halt is None else f"; when enforcing, evictions would be refused by {halt}"
+        remark = "" if halt is None else f"; when enforcing, evictions would be blocked by {halt}"
         causes[State.OBSERVING] = _describe_observing(state.policy) + remark
     elif rests := [refusal.message for refusal in resting_rules(context)]:
         causes[State.RESTING] = "; ".join(rests)

@@ -97,6 +97,6 @@ def why_not_yet(node: Node, context: EvictionContext) -> Stay | None:
         message = f"it has been Ready for {format_duration(age)}; plan.eviction.minPodAge is {format_duration(least)}"
         return Stay(reason=StayReason.NEW, message=message)
     if (until := rests_until(node)) is not None and until > context.now:
-        message = f"its last hand-over failed; it is left alone for another {format_duration(until - context.now)}"
+        message = f"its last removal failed; it is left alone for another {format_duration(until - context.now)}"
         return Stay(reason=StayReason.RESTING, message=message)
     return None

@@ -73,7 +73,7 @@ def _why_outscored(victim: Victim, node: str, forecast: ClusterForecast) -> str 
         winners = rows.named([node]) | (scores > scores[~checked].max())
     if chance_to_score(winners, feasible) >= CERTAIN_ENOUGH:
         return None
-    return f"kube-scheduler scores only a sample of the nodes, and may miss {node}; only a surge could be given back"
+    return f"kube-scheduler scores only a sample of the nodes, and may miss {node}; only a surge could be rolled back"
 
 
 def likelier_landings(victim: Victim, ranked: Sequence[str], forecast: ClusterForecast) -> list[str]:

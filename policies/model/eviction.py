@@ -438,7 +438,7 @@ class Eviction(Section):
             yield Remark(
                 at=("maxRecords",),
                 message=f"the limits allow {min(possible):.0f} evictions in the {duration_text(kept)} that records "
-                f"are kept, more than {self.max_records}: evictions may stop when the ledger is full",
+                f"are kept, more than {self.max_records}: evictions may stop when that many records exist",
             )
 
 

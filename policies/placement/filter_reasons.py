@@ -95,7 +95,7 @@ class Reason(StrEnum):
 # condition; a node name, number or time would cause a status patch per attempt, and each patch requeues the pod.
 # Cluster Autoscaler does not call extenders, so a refusal for overload never adds a node, and its text says so.
 TEXTS: Final = {
-    Reason.BUOYANCY: "node(s) had buoyancy below Bayplan's threshold (congested, which causes no scale-up)",
+    Reason.BUOYANCY: "node(s) had buoyancy below Bayplan's threshold (overloaded, which causes no scale-up)",
     Reason.STEERING: "node(s) had this workload evicted from them by Bayplan recently",
     Reason.PLANNED: "node(s) were not where Bayplan's active plan puts this pod",
     Reason.HELD: "node(s) were kept waiting by Bayplan until its plan is carried out",

@@ -27,7 +27,7 @@ from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 from policies.values.workload_kinds import traits_of
 
-EMPTIED: Final = "vetoed: every node was filtered out for low buoyancy, and buoyancy.maxHold has not expired"
+EMPTIED: Final = "vetoed: every node was filtered out as overloaded, and buoyancy.maxHold has not expired"
 PLANNED: Final = "vetoed: the active plan places this pod"
 HELD: Final = "vetoed: the pod waits until the active plan is carried out"
 PASSING: Final = "vetoed: the pod was only blocked temporarily by a plan, so it does not need to preempt"
@@ -35,7 +35,7 @@ ROLLBACK: Final = "vetoed: a rollback keeps this pod without a node"
 PLAN_FIRST: Final = "vetoed: waiting up to plan.beforePreemption for a plan to place this pod"
 PROMISED: Final = "dropped: the active plan has reserved this node's capacity or keeps this pod off the node"
 UNEXPECTED: Final = "dropped: the pod may preempt only placeholders, on the nodes that its eviction record names"
-SUNK: Final = "dropped: buoyancy would stay below the threshold even with the victims removed"
+SUNK: Final = "dropped: the node would stay overloaded even without the preempted pods"
 # Ranks last: an unknown victim may be the most important one.
 _UNKNOWN: Final = math.inf
 # Added per victim, as in kube-scheduler: more victims would free more, but fewer are preferred.

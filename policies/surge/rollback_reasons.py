@@ -103,13 +103,13 @@ def _find_bad_node(record: EvictionRecord, new: Pod | None, state: MoveState) ->
     if node is None:
         return None
     if node == record.node and record.action is Action.MOVE:
-        return Reason(Cause.BAD_NODE, f"the replacement landed on the same node, {node}")
+        return Reason(Cause.BAD_NODE, f"the replacement was scheduled on the same node, {node}")
     why = (
         _why_out_of_service(node, state.context)
         or _why_no_help(record, node, state)
         or _why_off_course(record, node, state.context)
     )
-    return None if why is None else Reason(Cause.BAD_NODE, f"the replacement landed on {node}, {why}")
+    return None if why is None else Reason(Cause.BAD_NODE, f"the replacement was scheduled on {node}, {why}")
 
 
 def _why_out_of_service(name: str, context: EvictionContext) -> str | None:

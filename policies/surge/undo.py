@@ -155,7 +155,7 @@ def _why_newer_goes_first(state: ReplicaSetState, new: Pod | None, record: Evict
     since = record.surge.started_at // 1 - CLOCKS_APART
     younger = (pod for pod in state.surging if pod.created_at > state.old.created_at)  # no two wait for each other
     pod = next((pod for pod in younger if pod.created_at >= since), None)
-    return None if pod is None else f"the newer pod {pod.name} is detached too, and must leave or be given back first"
+    return None if pod is None else f"the newer pod {pod.name} is detached too, and must leave or be re-attached first"
 
 
 def _why_rollout_is_short(state: ReplicaSetState, new: Pod | None) -> str | None:

@@ -507,7 +507,7 @@
       maxRecords: 100
       limits: [{scope: cluster, max: 10, window: 10m}, {scope: cluster, max: 500, window: 1d}]
   warnings:
-  - "p.yaml:5: eviction.maxRecords: the limits allow 500 evictions in the 1d that records are kept, more than 100: evictions may stop when the ledger is full"
+  - "p.yaml:5: eviction.maxRecords: the limits allow 500 evictions in the 1d that records are kept, more than 100: evictions may stop when that many records exist"
 
 - name: errors of all sections at once, those between fields too
   body: |

@@ -89,5 +89,5 @@ def test_refusal_by_an_admission_policy_names_it_and_is_not_retried_like_a_budge
 
     answer = classify(Forbidden(403, message=f'pods "web" is forbidden: {said}'))
 
-    assert str(answer) == "403 forbidden: refused by the fence bayplan-reach: only undoing"
+    assert str(answer) == "403 forbidden: blocked by the admission policy bayplan-reach: only undoing"
     assert not answer.may_try_again

@@ -60,10 +60,10 @@ def check_nodes(installation: InstallationReader) -> Iterator[Finding]:
     kept = sorted(node.name for node in resting if node.annotations[OPENED_BECAUSE] == OpenCause.NOT_REMOVED)
     if kept and installation.policy.consolidates:
         yield warning(
-            f"consolidation rests, because no autoscaler removed the nodes that it emptied: {first_and_count(kept)}",
+            f"consolidation backs off, as no autoscaler removed the nodes that it emptied: {first_and_count(kept)}",
             "check the node group's minimum size\n"
             f"in {VALUES_FILE}, limit `policy.plan.consolidation.nodeSelector` to nodes that may go\n"
-            f"end the rest with `{give_back}`",
+            f"end the back-off with `{give_back}`",
         )
 
 

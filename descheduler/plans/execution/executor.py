@@ -247,7 +247,7 @@ class PlanExecutor:
             self._status.show(progress)
             remaining = (*progress.standing, *progress.ending)
             if not remaining:
-                self._status.met("Evicted", "Gone", "every victim is gone")
+                self._status.met("Evicted", "Gone", "every pod that had to leave is gone")
                 break
             end = self._monitor.end(progress, f"still terminating: {', '.join(map(str, remaining))}")
             if end is not None:

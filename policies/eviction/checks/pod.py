@@ -321,17 +321,17 @@ def _vetoes(
 def _veto(key: str, value: str, age: float | None) -> str | None:
     """Return None if an annotation is no veto, otherwise the text to append to the refusal (possibly empty)."""
     if key == SAFE_VOLUMES:
-        return None if volume_names(value) else ": not a list of volume names, so treated as a veto"
+        return None if volume_names(value) else ": not a list of volume names, so treated as an opt-out"
     if key == DO_NOT_DISRUPT and value.endswith(OWN_DURATION):
         return None
     if value in {"true", "false"}:
         permitting = "true" if key in {EVICT, SAFE_TO_EVICT} else "false"
         return None if value == permitting else ""
     if key != DO_NOT_DISRUPT or age is None:
-        return ": neither 'true' nor 'false', so treated as a veto"
+        return ": neither 'true' nor 'false', so treated as an opt-out"
     seconds = duration(value)
     if seconds is None:
-        return ": neither 'true', 'false' nor a duration such as 4h, so treated as a veto"
+        return ": neither 'true', 'false' nor a duration such as 4h, so treated as an opt-out"
     return f", for another {format_duration(seconds - age)}" if age < seconds else None
 
 

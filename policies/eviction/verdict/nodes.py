@@ -255,7 +255,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
     Nodes.FAILED_THERE: _named("on which a pod did not start", lambda forecast: _failed_starts(forecast).suspected),
     Nodes.SLOW: _named("that delivers less CPU than it declares", lambda forecast: _slow(forecast).excluded),
     Nodes.CLOSED: _named("closed for consolidation", lambda forecast: forecast.context.view.closed),
-    Nodes.RECOVERING: _named("in trouble", lambda forecast: forecast.recovering),
+    Nodes.RECOVERING: _named("recovering from overload", lambda forecast: forecast.recovering),
     Nodes.SICK: _named(
         "in a condition that a rule evicts for",
         lambda forecast: sick_nodes(forecast.context.cluster.nodes, forecast.context.policy),

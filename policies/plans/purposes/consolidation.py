@@ -86,7 +86,9 @@ def _why_not_emptied(name: str, context: EvictionContext) -> str | None:
     immovable = ImmovablePods(context.policy, context.own_namespace)
     # A detached pod has no controller, and would pass for a bare one.
     staying = (pod for pod in context.view.pods_on.get(name, ()) if not pod.terminating and pod.detached is None)
-    return next((f"{pod} pins {name} ({check})" for pod in staying if (check := immovable.check_of(pod))), None)
+    return next(
+        (f"{pod} blocks the removal of {name} ({check})" for pod in staying if (check := immovable.check_of(pod))), None
+    )
 
 
 def _why_no_target(step: PlanEntry, context: EvictionContext) -> str | None:

@@ -46,10 +46,10 @@
   refused: for another 1 s
 - name: days are no unit of a Go duration
   pod: {age: 100000, annotations: {karpenter.sh/do-not-disrupt: 1d}}
-  refused: nor a duration such as 4h, so treated as a veto
+  refused: nor a duration such as 4h, so treated as an opt-out
 - name: a duration on a node
   nodes: [{name: n1, annotations: {karpenter.sh/do-not-disrupt: 1s}}]
-  refused: neither 'true' nor 'false', so treated as a veto
+  refused: neither 'true' nor 'false', so treated as an opt-out
   scope: node
 - name: vetoes that are switched off
   pod: {annotations: {karpenter.sh/do-not-disrupt: "false", descheduler.alpha.kubernetes.io/prefer-no-eviction: "false"}}

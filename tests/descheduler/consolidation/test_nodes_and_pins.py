@@ -177,7 +177,7 @@ def test_lasting_pins_are_named_first():
     answer = find(cluster_of(pods={"api-0": {"ready_since": NOW - 5}, "web-0": {"owner": None}}))
 
     assert pins_of(answer, "n1") == [("web-0", "bare", True), ("api-0", "min-age", False)]
-    assert answer.stays["n1"].message.startswith("default/web-0 (and 1 more) pins it: bare: ")
+    assert answer.stays["n1"].message.startswith("default/web-0 (and 1 more) blocks its removal: bare: ")
 
 
 @pytest.mark.parametrize(

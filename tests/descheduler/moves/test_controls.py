@@ -95,7 +95,7 @@ def test_an_observing_run_decides_without_an_extender_and_remarks_on_it(check):
     result = site.process().run()
 
     assert result.evictable == 1
-    expected = f"observing: enforce is empty; when enforcing, evictions would be refused by {check}: "
+    expected = f"observing: enforce is empty; when enforcing, evictions would be blocked by {check}: "
     assert str(result.status).startswith(expected)
 
 

@@ -39,7 +39,8 @@ def test_first_candidate_that_passes_is_the_victim_and_refusals_before_it_are_ke
 
     assert chosen(outcomes) == [("api-0", "n2")]
     assert refusals(outcomes) == {
-        "web-0": "veto: annotation bayplan.dev/no-evict='' on the pod: neither 'true' nor 'false', so treated as a veto"
+        "web-0": "veto: annotation bayplan.dev/no-evict='' on the pod: "
+        "neither 'true' nor 'false', so treated as an opt-out"
     }
     victim = outcomes[0].victim
     assert victim is not None
@@ -165,7 +166,7 @@ def test_destination_that_is_gone_or_full_or_hot_by_now_is_refused() -> None:
 
     assert str(recheck(_victim(), gone, STANDINGS, HOT)) == "no-destination: destination n2 is gone"
     assert "1 not enough cpu" in str(recheck(_victim(), full, STANDINGS, HOT))
-    assert "1 in trouble" in str(recheck(_victim(), same, STANDINGS, {"n1", "n2"}))
+    assert "1 recovering from overload" in str(recheck(_victim(), same, STANDINGS, {"n1", "n2"}))
     assert "too busy (threshold 90%)" in str(
         recheck(_victim(), same, STANDINGS | {"n2": make_standing("n2", 3.9)}, HOT)
     )

@@ -109,7 +109,7 @@ def test_source_that_is_not_measured_gives_nobody_away() -> None:
 def test_node_in_trouble_is_no_destination_whatever_it_measures_now() -> None:
     found = _search(make_standings(n1=4.6, n2=1.0), recovering=("n1", "n2"))
 
-    assert "1 in trouble" in _message(found)
+    assert "1 recovering from overload" in _message(found)
 
 
 def test_node_that_the_extender_steers_away_from_is_no_destination() -> None:

@@ -328,7 +328,7 @@ def test_replacement_that_misses_its_planned_node_is_rolled_back(new):
     surge = next_step(_step_of_plan("n3"), state(new=new)).surge
 
     assert (surge.phase, surge.cause) == (SurgePhase.GIVING_BACK, Cause.BAD_NODE)
-    assert surge.message == "the replacement landed on n2, but the plan chose n3"
+    assert surge.message == "the replacement was scheduled on n2, but the plan chose n3"
 
 
 def test_replacement_on_its_planned_node_stays():

@@ -59,7 +59,7 @@ def test_surge_that_lands_badly_is_given_back_and_not_repeated(cluster):
     cluster.run(240)
 
     (record,) = server.all("evictionrecords")
-    assert "the replacement landed on n2, where it gains nothing" in str(record["status"])
+    assert "the replacement was scheduled on n2, where it gains nothing" in str(record["status"])
     assert places(cluster) == ["n1"]
     evicted = [call.path.split("/")[-2] for call in server.calls.of("create", "pods/eviction")]
     assert set(evicted) == {pending["metadata"]["name"]}

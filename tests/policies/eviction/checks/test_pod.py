@@ -80,7 +80,7 @@ def test_terminating_pod_is_not_called_bare():
         "unknown workload and node": (UNREAD | {"node": "n9"}, None),
         "duration": ({"pod": {"annotations": {DO_NOT_DISRUPT: "3601s"}}}, "for another 1 s"),
         "Bayplan's own": ({"pod": {"annotations": {DO_NOT_DISRUPT: "9999s0ns"}}}, None),
-        "same value, other key": ({"pod": {"annotations": {NO_EVICT: "9999s0ns"}}}, "treated as a veto"),
+        "same value, other key": ({"pod": {"annotations": {NO_EVICT: "9999s0ns"}}}, "treated as an opt-out"),
     }
 )
 def test_veto(given, expected):
