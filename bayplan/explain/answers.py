@@ -7,7 +7,7 @@ from typing import Final
 
 import click
 
-from bayplan.cluster.load import estimates_pressure, measured_scores, newest_scores, reported_users
+from bayplan.cluster.load import estimates_pressure, reported_users
 from bayplan.exits import ClusterUnreachable
 from bayplan.explain.drains import explain_drain
 from bayplan.explain.if_enrolled import explain_if_enrolled
@@ -15,9 +15,10 @@ from bayplan.explain.inputs import Inputs, Json, LiveInputs
 from bayplan.explain.listed import as_judged_in, explain_listing
 from bayplan.explain.namespaced import choose_workload
 from bayplan.explain.replacement import replacement_differences
-from bayplan.explain.reported import ServiceFindings
+from bayplan.explain.reported import ServiceFindings, latest_scores
 from bayplan.explain.services import explain_requests, explain_services
 from bayplan.explain.steering import explain_sampling, explain_steering
+from bayplan.explain.text.layout import Detail
 from bayplan.explain.text.namespaced import describe_past
 from bayplan.explain.waiting import explain_waits
 from bayplan.terminal import echo
@@ -40,7 +41,7 @@ from policies.rules.analysis import SignalAnalysis, pod_scores
 from policies.rules.load.throttling import limit_troubles
 from policies.scope import PodScope
 from policies.values.cluster import RECORDS
-from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, ObstacleKind, Refusal, Scope, Verdict
+from policies.values.evictions import Action, Benefit, EvictionRecord, ObstacleKind, Refusal, Scope, Verdict
 from policies.values.messages import finding_of
 from policies.values.pods import Pod
 from policies.values.resources import CPU
@@ -65,7 +66,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         )
         hint = "" if record is None else f"; see `bayplan explain eviction {record.pod_uid}`"
         if isinstance(inputs, LiveInputs):
-            for line in describe_past(inputs.within(namespace).trace_gone_pod(name), None):
+            for line in describe_past(inputs.within(namespace).trace_gone_pod(name), Detail(most=None, wide=False)):
                 echo(line, err=True)
         raise click.UsageError(f"there is no pod {namespace}/{name}{hint}")
     placement = inputs.placement(pod)
@@ -87,7 +88,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
 
         answer["consolidation"] = explain_pin(case.context, pod)
     findings = ServiceFindings(inputs, case, placement)
-    load = findings.load_of(pod.node) or _latest_scores(case, pod.node)
+    load = findings.load_of(pod.node)
     return answer | {
         "waiting": explain_waits(inputs, [pod], loads={pod.node: load}, now=cluster.now),
         "load": load,
@@ -139,14 +140,14 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     scores = inputs.placement(None)
     case = inputs.case(pods, [name], scores)
     standing = next((row for row in scores["nodes"] if row["node"] == name), None) if scores else None
-    load = measured_scores(standing or {}) or _latest_scores(case, name)
+    findings = ServiceFindings(inputs, case, scores)
+    load = findings.load_of(name)
     resource = max(load, key=load.__getitem__, default="")
     policy = inputs.loaded.policy
     users = []
     if resource in policy.signals.resources:
         users = _users(inputs, case, pods, node=name, resource=resource)
     answer = _policy(inputs)
-    findings = ServiceFindings(inputs, case, scores)
     if policy.plan.consolidation.enabled:
         from bayplan.explain.consolidation import explain_emptying  # noqa: PLC0415  # imports the solver, which is slow
 
@@ -173,15 +174,11 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     }
 
 
-def _latest_scores(case: EvictionCase, node: str) -> dict[str, float]:
-    return {} if case.analysis is None else newest_scores(case.analysis.saturation).get(node, {})
-
-
 def _scores_without_evicted(case: EvictionCase, node: str) -> dict[str, float]:
     """Return the scores that the rules take to be lower than measured, because evicted pods are leaving the node."""
     if case.analysis is None:
         return {}
-    measured = _latest_scores(case, node)
+    measured = latest_scores(case, node)
     judged = case.analysis.contention.scores_on(node)
     return {name: score for name, score in judged.items() if round(measured[name] - score, 2) > 0}
 
@@ -201,15 +198,15 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
         inputs.missing["pods"] = f"only {MOST_PODS} of {len(bound)} pods were evaluated (those on the busiest nodes)"
     bound = bound[:MOST_PODS]
     case = inputs.case(bound, sorted({pod.node or "" for pod in bound}), placement) if bound else None
-    measured = {row["node"]: measured_scores(row) for row in rows}
-    loads = {node: measured.get(node) or _latest_scores(case, node) for node in case.measured} if case else {}
+    findings = case and ServiceFindings(inputs, case, placement)
+    loads = {node: findings.load_of(node) for node in case.measured} if case and findings else {}
     return _policy(inputs, namespace) | {
         "waiting": explain_waits(inputs, pods, loads=loads, now=cluster.now),
         **_placing(inputs, newest, placement, None if pending else case),
         "pending": _pending(inputs, newest, placement) if newest and pending else None,
         "objectives": explain_services(inputs, cluster, pods, node=None),
         "higherRequests": explain_requests(inputs, case, pods),
-        "pods": _evictions(case, bound, ServiceFindings(inputs, case, placement)) if case else [],
+        "pods": _evictions(case, bound, findings) if case and findings else [],
         "series": [series for pod in bound for series in _slack_series(case, pod)] if case else [],
         "lastRun": _last_run(inputs, "workload", str(ref), around=case.measured if case else ()),
         "heldEvictions": inputs.holds(lambda hold: hold.workload == ref),
@@ -262,14 +259,7 @@ def _placing(inputs: Inputs, pod: Pod | None, placement: Json | None, case: Evic
 
 def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
     plans = _plans_for(inputs, pod, placement)
-    policy = inputs.loaded.policy
-    method = []
-    if is_unreserved(pod, policy, PodScope.under(policy, inputs.namespace, observing=True)):
-        rivals = "a pause pod keeps other pods off the node meanwhile"
-        if not policy.plan.keeper:
-            rivals = "another pod may take the room first; set plan.keeper to prevent that"
-        method = ["to make room for it, Bayplan moves only pods whose replacement can start first", rivals]
-    return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans, "method": method}
+    return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans}
 
 
 def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
@@ -313,7 +303,8 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
         "verdict": _outcome(verdict),
         "proposed": verdict.proposed,
         "rules": [
-            {"rule": candidate.rule, "reason": candidate.reason, "rank": rank} | _action(candidate)
+            {"rule": candidate.rule, "reason": candidate.reason, "rank": rank}
+            | ({} if candidate.action is Action.MOVE else {"action": candidate.action.value})
             for candidate, rank in verdict.wanted
         ],
         "declined": [
@@ -342,10 +333,6 @@ def _refusal(refusal: Refusal, verdict: EvictionVerdict) -> Json:
         "noSurge": obstacle and finding_of(obstacle.message),
         "stopsAll": is_stop,
     }
-
-
-def _action(candidate: Candidate) -> Json:
-    return {} if candidate.action is Action.MOVE else {"action": candidate.action.value}
 
 
 def _surge(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> Json | None:

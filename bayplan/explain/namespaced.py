@@ -6,10 +6,11 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
 from functools import cached_property
-from typing import Any, Final
+from typing import Final
 
 import click
 
+from bayplan.cluster.live_sources import Json
 from bayplan.exits import ClusterUnreachable
 from bayplan.explain.opt_ins import describe_opt_ins
 from descheduler.reporting.events import COMPONENT
@@ -23,12 +24,12 @@ from policies.values.formatting import format_count
 from policies.values.index import ClusterIndex
 from policies.values.pods import OWNERS_ANNOTATIONS, Pod
 from policies.values.steering import MOVED_BECAUSE, REPLACES
+from policies.values.surges import SURGE
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.related import RelatedObjects, named
 
-_Json = dict[str, Any]
 _NAME: Final = r"([a-z0-9](?:[-.a-z0-9]*[a-z0-9])?)"
 _REPLACEMENT: Final = re.compile(f"replacement {_NAME}")
 _EXPIRY: Final = "Events expire, by default after an hour"
@@ -54,7 +55,7 @@ class NamespaceReader:
         self._missing = missing
         self._objects = RelatedObjects(api, pool)
 
-    def explain_pod(self, name: str) -> _Json:
+    def explain_pod(self, name: str) -> Json:
         """Tell what happened to a pod, which may be gone, and to the pod that it replaces."""
         self._objects.read([named(listing.PODS, name, self._namespace)])
         pod = next(iter(self._cluster().pods.values()), None)
@@ -68,7 +69,7 @@ class NamespaceReader:
         events = self._events_about({name, *(move["replaces"] for move in moves), *self._replaced_by(name)})
         return self._answer([pod], None) | {"node": pod.node, "gone": False, "moves": moves, "events": events}
 
-    def explain_workload(self, name: str, *, kind: str | None) -> _Json:
+    def explain_workload(self, name: str, *, kind: str | None) -> Json:
         """Tell what happened to a workload's pods."""
         self._objects.read_workload(self._namespace, name)
         cluster = self._cluster()
@@ -82,12 +83,12 @@ class NamespaceReader:
         names |= {move["replaces"] for move in moves} | self._replaced_by(*names)
         return self._answer(pods, ref) | {"moves": moves, "events": self._events_about(names, ref)}
 
-    def trace_gone_pod(self, name: str) -> _Json:
+    def trace_gone_pod(self, name: str) -> Json:
         """Return what Events and its replacement say about a pod that is gone."""
         moves = [move for move in self.read_moves() if move["replaces"] == name]
         return {"moves": moves, "events": self._events_about({name})}
 
-    def read_moves(self, name: str = "") -> list[_Json]:
+    def read_moves(self, name: str = "") -> list[Json]:
         """Return what admission wrote on one replacement, or on all, newest first."""
         found = [
             {
@@ -107,7 +108,7 @@ class NamespaceReader:
             raise ClusterUnreachable(f"the pods cannot be listed: {cluster.unreadable[PODS]}")
         return cluster
 
-    def _answer(self, pods: Sequence[Pod], ref: WorkloadRef | None) -> _Json:
+    def _answer(self, pods: Sequence[Pod], ref: WorkloadRef | None) -> Json:
         self._objects.read_protections(pods)
         cluster = self._objects.cluster()
         self._missing |= cluster.unreadable
@@ -132,16 +133,16 @@ class NamespaceReader:
             return {}
 
     @cached_property
-    def _events(self) -> list[_Json]:
+    def _events(self) -> list[Json]:
         """Bayplan's Events, newest first. Their times are whole seconds, so the version breaks ties."""
 
-        def age(raw: _Json) -> tuple[str, str]:
+        def age(raw: Json) -> tuple[str, str]:
             return raw.get("lastTimestamp") or "", raw["metadata"]["resourceVersion"].zfill(20)
 
         listed = self._list("events", f"source={COMPONENT}")
         return sorted((raw for raw in listed if raw.get("message")), key=age, reverse=True)
 
-    def _pods_in(self, event: _Json) -> set[str]:
+    def _pods_in(self, event: Json) -> set[str]:
         """Return the pod that an Event is on, or those that a workload's Event names."""
         about = event["involvedObject"]
         if about.get("kind") == "Pod":
@@ -155,8 +156,8 @@ class NamespaceReader:
         naming = (event for event in self._events if wanted.intersection(_REPLACEMENT.findall(event["message"])))
         return {name for event in naming for name in self._pods_in(event)}
 
-    def _events_about(self, pods: Collection[str], ref: WorkloadRef | None = None) -> list[_Json]:
-        found: dict[str, _Json] = {}  # most Events stand both on the pod and on its workload
+    def _events_about(self, pods: Collection[str], ref: WorkloadRef | None = None) -> list[Json]:
+        found: dict[str, Json] = {}  # most Events stand both on the pod and on its workload
         for raw in self._events:
             about = raw["involvedObject"]
             is_own = ref is not None and (about.get("kind"), about.get("name")) == (ref.kind, ref.name)
@@ -165,7 +166,7 @@ class NamespaceReader:
                 found.setdefault(raw["message"], event)
         return [*found.values()]
 
-    def _list(self, plural: str, fields: str) -> Sequence[_Json]:
+    def _list(self, plural: str, fields: str) -> Sequence[Json]:
         path = f"/api/v1/namespaces/{self._namespace}/{plural}"
         try:
             body = self._api.request("GET", path, query={"fieldSelector": fields} if fields else {}).body
@@ -180,7 +181,8 @@ def _annotations(pods: Sequence[Pod], workload: Workload | None) -> Iterator[str
     for pair, count in Counter(pair for pod in pods for pair in pod.annotations.items()).items():
         found.append((pair, "the pod" if len(pods) == 1 else f"{count} of {len(pods)} pods"))
     for (key, value), where in found:
-        if key in OWNERS_ANNOTATIONS and not value.endswith(OWN_DURATION):
+        opts_out_of_surges = key == SURGE and value != "true" and workload is not None  # `_protections` says so
+        if key in OWNERS_ANNOTATIONS and not value.endswith(OWN_DURATION) and not opts_out_of_surges:
             is_veto = veto_since_decision({key: value}, {key: value}) is not None  # under every policy
             effect = ": Bayplan does not move it, but a drain does" if is_veto else ""
             yield f"annotation {key}={value!r} on {where}{effect}"

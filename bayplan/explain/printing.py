@@ -50,7 +50,7 @@ def render(answer: Json, *, everything: bool, wide: bool = False) -> Iterator[st
     Long lists are truncated unless `everything` is set. `wide` adds the numbers behind the answer.
     """
     detail = Detail(most=None if everything else SHOWN, wide=wide)
-    yield from _within_namespace(answer, detail.most) if answer.get("namespaceOnly") else _in_full(answer, detail)
+    yield from _within_namespace(answer, detail) if answer.get("namespaceOnly") else _in_full(answer, detail)
     yield from section("Not known", _gaps(answer, detail))
 
 
@@ -72,11 +72,11 @@ def _expects_a_move(answer: Json) -> bool:
     return any(pod["withDrains"]["outcome"] == Outcome.SURGES for pod in drained)
 
 
-def _within_namespace(answer: Json, most: int | None) -> Iterator[str]:
+def _within_namespace(answer: Json, detail: Detail) -> Iterator[str]:
     yield describe_state(answer)
     yield "you may not read Bayplan's policy, so this is what the namespace shows; the mode is not known"
     nothing = "not known" if "events" in answer["missing"] else "no Event or annotation of Bayplan's tells of a move"
-    yield from section("What happened", [*describe_past(answer, most and 2 * most)] or [nothing])
+    yield from section("What happened", [*describe_past(answer, detail)] or [nothing])
     yield from section("Pending", (f"{pod}: {why}" for pod, why in answer["waiting"].items()))
     yield from section("What is set (docs/setup/application-teams.md)", answer["settings"])
 
@@ -94,7 +94,7 @@ def _policy_lines(answer: Json, detail: Detail) -> Iterator[str]:
 
 def _outlook(answer: Json, stated: StatedCauses) -> Iterator[str]:
     """Say what happens next and whether Bayplan acts, as far as no section says so."""
-    if answer.get("pending"):  # its section on plans has these
+    if answer.get("pending"):  # the section on plans says so, and what else a Pending pod waits for
         stated.add(State.PAUSED)
     state = answer.get("descheduler", {})
     if state.get("state") not in {None, State.ACTING, State.OBSERVING} and stated.add(state["state"]):
@@ -104,13 +104,12 @@ def _outlook(answer: Json, stated: StatedCauses) -> Iterator[str]:
     if observes:
         stated.add(State.OBSERVING)
     says_reach = not (observes and answer.get("pending"))
-    for wait in (wait for wait in answer["waiting"] if wait["kind"] != "pod"):
+    for wait in answer["waiting"]:
         news = [cause for cause in wait["causes"] if stated.add(cause["reason"], cause["pod"])]
-        if news or not wait["causes"]:
+        if news or not (wait["causes"] or wait["kind"] == "pod"):
             says_reach &= all(cause["reason"] != State.OBSERVING for cause in wait["causes"])
-            yield (
-                wait["outlook"] if (wait["kind"], wait["name"]) == (answer["kind"], answer["name"]) else wait["message"]
-            )
+            is_subject = (wait["kind"], wait["name"]) == (answer["kind"], answer["name"])
+            yield wait["outlook" if is_subject else "message"]
         elif wait["inSeconds"] is not None and stated.add("retry"):
             yield f"Bayplan tries again {in_about(wait['inSeconds'])}."
     if says_reach:
@@ -185,7 +184,7 @@ def _findings(answer: Json, detail: Detail, stated: StatedCauses) -> Iterator[st
         status = pending["scheduler"] or "has not tried it yet"
         yield from section(f"kube-scheduler's status for {pending['pod']}", [status])
         yield from section("Rules of its scheduler", answer.get("schedulerRules", ()))
-        yield from section("Can Bayplan make room?", [*pending["plans"], *(pending["method"] if detail.wide else ())])
+        yield from section("Can Bayplan make room?", pending["plans"])
     if resize := answer.get("deferredResize"):
         yield from section("Deferred resize", [f"the kubelet has yet to add {resize['adds']}", *resize["plans"]])
     if hold := _own_hold(answer):  # no rule or safety check has a say
@@ -205,9 +204,8 @@ def _is_arrival(record: Json, answer: Json) -> bool:
 def _choice_of_node(answer: Json, detail: Detail, *, has_record: bool) -> Iterator[str]:
     if steering := answer.get("steering"):
         is_news = (steering["steeredTo"] and not has_record) or (steering["whyNot"] and answer["enforce"]["acts"])
-        yield from section(
-            f"Choice of node for {steering['pod']}", steering["messages"] if is_news or detail.wide else ()
-        )
+        if is_news or detail.wide:
+            yield from section(f"Choice of node for {steering['pod']}", steering["messages"])
     placement = answer.get("placement")
     if placement and (detail.wide or answer["enforce"]["acts"] or not placement["exempt"]):
         title = "Nodes that Bayplan would allow (kube-scheduler also has its own filters)"
@@ -238,11 +236,9 @@ def _consolidation(found: Json | None, detail: Detail, stated: StatedCauses) -> 
         yield found["message"]
     rows = []
     for pin in found.get("pinnedBy", ()):
-        why = without_pod_name(pin["message"], pin["pod"])
         is_new = stated.add((pin["rail"], pin["finding"]))
-        rows.append(
-            ("", pin["pod"], pin["rail"] + ("" if pin["lasting"] else " (for now)"), why if is_new else "as above")
-        )
+        why = without_pod_name(pin["message"], pin["pod"]) if is_new else "as above"
+        rows.append(("", pin["pod"], pin["rail"] + ("" if pin["lasting"] else " (for now)"), why))
     yield from columns(rows[: detail.most])
     yield from detail.rest(rows, indent="  ")
 

@@ -5,8 +5,9 @@ from collections.abc import Iterator
 from policies.feasibility.replacement import Replacements
 from policies.model.scope import Scheduler
 from policies.values.cluster import BUILT_IN, Cluster
+from policies.values.formatting import format_quantity
 from policies.values.pods import Constraints, Pod
-from policies.values.resources import CPU, MEMORY, NodeSelectorTerm
+from policies.values.resources import NodeSelectorTerm
 
 
 def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) -> list[str]:
@@ -21,7 +22,8 @@ def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) ->
 
 def _from_template(pod: Pod, made: Pod) -> Iterator[str]:
     for name in made.requests.lacking(pod.requests):
-        yield f"requests {name} {_quantity(name, made.requests[name])}, now {_quantity(name, pod.requests[name])}"
+        later, now = (format_quantity(name, version.requests[name]) for version in (made, pod))
+        yield f"requests {name} {later}, now {now}"
     if made.scheduler_name != pod.scheduler_name:
         yield f"is placed by {made.scheduler_name}, now {pod.scheduler_name}"
     yield from (f"has the label {key}={value}" for key, value in made.labels.items() if pod.labels.get(key) != value)
@@ -59,10 +61,3 @@ def _from_profile(made: Pod, placed: Pod) -> Iterator[str]:
 
 def _terms(terms: tuple[NodeSelectorTerm, ...]) -> str:
     return ", or ".join(" and ".join(map(str, (*term.expressions, *term.fields))) for term in terms)
-
-
-def _quantity(resource: str, amount: int) -> str:
-    if resource == CPU:
-        return f"{amount / 1000:g}"
-    in_bytes = resource in {MEMORY, "ephemeral-storage"} or resource.startswith("hugepages-")
-    return f"{amount / 2**20:.0f}Mi" if in_bytes else str(amount)

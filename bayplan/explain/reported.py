@@ -9,6 +9,7 @@ from bayplan.cluster.load import (
     measured_pressure,
     measured_scores,
     newest_pressure,
+    newest_scores,
 )
 from bayplan.explain.inputs import Inputs, Json
 from policies.eviction.checks.limits import LIMITS
@@ -25,19 +26,22 @@ class ServiceFindings:
     def __init__(self, inputs: Inputs, case: EvictionCase, placement: Json | None) -> None:
         self._case = case
         self._policy_hash = inputs.loaded.hash
-        self._rows = None if placement is None else {row["node"]: row for row in placement["nodes"]}
+        self._rows = {row["node"]: row for row in placement["nodes"]} if placement else {}
         run = inputs.report.get("lastRun") or {}
         stale_at = unix_seconds_or_none(inputs.report.get("staleAt"))
         current = run.get("policyHash") == inputs.loaded.hash and (stale_at is None or stale_at >= case.context.now)
         self._decisions: list[Json] | None = (run.get("decisions") or []) if current else None
 
     def load_of(self, node: str) -> dict[str, float]:
-        """Return a node's scores by resource, as the extender has them."""
-        return measured_scores((self._rows or {}).get(node, {}))
+        """Return a node's scores by resource; without the extender, from the history."""
+        return self._reported_load(node) or latest_scores(self._case, node)
+
+    def _reported_load(self, node: str) -> dict[str, float]:
+        return measured_scores(self._rows.get(node, {}))
 
     def pressure_of(self, node: str) -> dict[str, float]:
         """Return the part of each of a node's scores that is pressure; without the extender, from the history."""
-        if self._rows and self.load_of(node):
+        if self._reported_load(node):
             return measured_pressure(self._rows[node])
         return {} if self._case.analysis is None else newest_pressure(self._case.analysis.saturation, node)
 
@@ -50,7 +54,7 @@ class ServiceFindings:
             for decision in self._decisions or ()
             if decision.get("rule") in rules and decision.get("node") == node
         ]
-        if not rules or (self._rows is not None and not self.load_of(node) and not on_node):
+        if not rules or (self._rows and not self.load_of(node) and not on_node):
             return eviction  # in the second case, the services do not measure its node either
         wanted = {
             decision["rule"]: _proposal(decision, at)
@@ -58,15 +62,12 @@ class ServiceFindings:
             if decision.get("pod") == str(pod)
         }
         wanted = wanted or self._observed_before(pod, on_node)
-        declined = [
-            _declined(decision) for decision in on_node if not wanted and "pod" not in decision and "rail" in decision
-        ]
         why_unknown = self._why(node, is_wanted=bool(wanted))
-        heard = {*wanted, *(proposal["rule"] for proposal in declined)}
+        # The last cycle's refusals for the whole node have a section of their own.
+        heard = {*wanted} or {decision["rule"] for decision in on_node if "pod" not in decision}
         verdict = {"proposed": True, "verdict": "stays" if eviction["rails"] else "evictable"} if wanted else {}
         return (eviction | verdict) | {
             "rules": [*eviction["rules"], *wanted.values()],
-            "declined": [*eviction["declined"], *declined],
             "notProposed": [skipped for skipped in eviction["notProposed"] if skipped["rule"] not in rules],
             "notEvaluated": [{"rule": rule, "why": why_unknown} for rule in rules if rule not in heard],
         }
@@ -106,13 +107,11 @@ class ServiceFindings:
         return f"{seen}; the descheduler's last cycle reports no attempt to move the pod for load"
 
 
+def latest_scores(case: EvictionCase, node: str) -> dict[str, float]:
+    """Return a node's newest scores in the history, if there is one."""
+    return {} if case.analysis is None else newest_scores(case.analysis.saturation).get(node, {})
+
+
 def _proposal(decision: Mapping[str, Any], rank: int) -> Json:
     reason = decision.get("reason") or decision.get("trouble", "")
     return {"rule": decision["rule"], "reason": reason, "rank": rank, "reported": True}
-
-
-def _declined(decision: Mapping[str, Any]) -> Json:
-    check = decision["rail"]
-    finding = decision.get("message", "")
-    problem = {"rule": decision["rule"], "trouble": decision.get("trouble", "not reported"), "reported": True}
-    return problem | {"why": f"{check}: {finding}", "rail": check, "finding": finding}

@@ -40,28 +40,23 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
         return None
 
 
-def is_restricted_to_observe(installation: InstallationReader) -> bool | None:
-    """Return whether the API server lets Bayplan only undo its changes, or None if that cannot be read."""
+def describe_admission_policy(installation: InstallationReader, policy: Policy | None) -> dict[str, Any]:
+    """Return whether the API server lets Bayplan only undo its changes, and the lists by which it admits others.
+
+    Both are None if they cannot be read. The lists are None too if the admission policy is not in force.
+    """
     try:
         reach = read_reach(installation)
     except ApiError, CannotCheckError:
-        return None
-    return reach is not None and reach.only_undoing
-
-
-def admitted_lists(installation: InstallationReader, policy: Policy) -> dict[str, list[str]] | None:
-    """Return the admission policy's lists, and where the policy's differ. None if it is not in force, or unreadable."""
-    try:
-        reach = read_reach(installation)
-    except ApiError, CannotCheckError:
-        return None
-    if reach is None:
-        return None
-    return {
+        return {"onlyUndoing": None, "fence": None}
+    if reach is None or policy is None:
+        return {"onlyUndoing": reach is not None and reach.only_undoing, "fence": None}
+    lists = {
         "enforce": [] if reach.observing else sorted(reach.enforced),
         "drains": [] if reach.observing else sorted(reach.drained),
         "disagreements": [finding.seen for finding in compare_lists(policy, reach)],
     }
+    return {"onlyUndoing": reach.only_undoing, "fence": lists}
 
 
 def enrolled_namespaces(installation: InstallationReader, policy: Policy) -> list[str] | None:

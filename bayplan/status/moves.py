@@ -11,11 +11,6 @@ from sources.kube.decode.fields import rfc3339
 
 _MOST_FINISHED: Final = 20
 _OUTCOMES: Final = {Verdict.HELPED: "helped", Verdict.IN_VAIN: "in vain", Verdict.UNKNOWN: "not judged"}
-_LANDINGS: Final = {
-    Landing.RETURNED: "the replacement came back to the same node",
-    Landing.TIMED_OUT: "the replacement was not Ready in time",
-    Landing.SCALED_DOWN: "the workload was scaled down",
-}
 
 
 def describe_moves(records: Sequence[EvictionRecord], *, acting: bool = False) -> dict[str, Any]:
@@ -89,7 +84,7 @@ def _outcome(record: EvictionRecord) -> tuple[str, str]:
     if record.action is Action.RESTART and seen.landing is not Landing.TIMED_OUT:
         return "restarted", record.reason
     verdict = verdict_of(record)
-    details = _LANDINGS.get(seen.landing, "")
+    details = "" if seen.landing in {Landing.MOVED, Landing.PENDING} else seen.landing.in_words
     if verdict is Verdict.UNKNOWN and not is_for_load(record):
         return "moved", details or record.reason
     if not details and seen.benefit is not None:

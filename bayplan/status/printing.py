@@ -344,7 +344,7 @@ def _move(move: _Json, now: float, *, outcome: str, wide: bool) -> Entry:
     rule = [move["rule"]] if wide else []
     row = (f"{_age(move['at'], now)} ago", move["pod"], path, *rule, outcome)
     notes = [move["message"]]
-    if move.get("reason") and move["reason"] not in move["message"]:
+    if move["reason"] not in {"", move["message"]}:
         notes.append(f"reason: {move['reason']}")
     if not wide:  # the reasons that older releases stored end with the numbers behind them
         notes = [shorten(printable(note), _LONGEST_REASON) for note in notes]

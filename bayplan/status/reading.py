@@ -28,10 +28,9 @@ from bayplan.installation.reader import DESCHEDULER, InstallationReader, Install
 from bayplan.objectives.autoscalers import hpa_finder
 from bayplan.powers import powers_of
 from bayplan.status.granted import (
-    admitted_lists,
+    describe_admission_policy,
     enrolled_namespaces,
     granted_rights,
-    is_restricted_to_observe,
     steered_namespaces,
 )
 from bayplan.status.moves import describe_moves, describe_plan
@@ -102,12 +101,12 @@ class StatusReader:
         if services == [] and policy is None and state["state"] in {None, _NOT_RUNNING}:
             return None  # `helm uninstall` keeps the report
         records = self._part("moves", self._records)
-        restricted = is_restricted_to_observe(installation)
+        admission_policy = describe_admission_policy(installation, policy)
+        restricted = admission_policy["onlyUndoing"]
         if restricted and policy and policy.acts and state["state"] in {State.ACTING, State.RESTING}:
             state |= {"state": State.NO_RIGHT_TO_EVICT, "cause": STILL_OBSERVING}  # the descheduler cannot read it
         single = policy and services and installation.makes_single_runs
         left_out = self._sources.loaded.left_out_of_single_runs if single else ""
-        admission_policy = {"onlyUndoing": restricted, "fence": policy and admitted_lists(installation, policy)}
         period = period_in(stored or {}, now=now)
         idle = find_idle(installation)
         load = None if policy is None else self._part("hot nodes", lambda: self._load(policy, report or {}))

@@ -6,11 +6,10 @@ from typing import Final
 from bayplan.explain.text.causes import StatedCauses
 from bayplan.explain.text.layout import SHOWN, Detail, Json, to_the_second
 from bayplan.terminal import columns
-from policies.values.evictions import REQUEST_PREFIX, Landing, RecordState
-from policies.values.formatting import format_count, format_quantity, format_share, name_some
+from policies.values.evictions import Landing, RecordState
+from policies.values.formatting import format_count, name_some
 from policies.values.messages import without_pod_name
 from policies.values.plans import PlanAction
-from policies.values.resources import CPU, MEMORY
 
 _STEP: Final = ("action", "pod", "from", "to", "reason")
 _STATES: Final[Mapping[str, str]] = {
@@ -23,7 +22,6 @@ _STATES: Final[Mapping[str, str]] = {
 }
 _HELPED: Final = {True: "helped", False: "did not help", None: ""}
 _AS_EXPECTED: Final = {"destination": "yes", "alternative": "no, on another possible node", "other": "no"}
-_LEAST_SHARE: Final = 0.001  # anything less would be printed as 0%
 
 
 def describe_blocked(answer: Json, detail: Detail, stated: StatedCauses) -> list[str]:
@@ -111,7 +109,6 @@ def _story(record: Json, stated: StatedCauses) -> dict[str, str | None]:
     is_new = not stated.has(record["rule"], record["pod"]) and stated.add(record["reason"], record["pod"])
     return {
         "why": f"{record['reason']} (rule {record['rule']})" if is_new else None,
-        "the pod": _usage(record["evidence"]),
         "chosen node": None if record["destination"] == record["replacementNode"] else record["destination"],
         "progress": (record["surge"] or {}).get("message"),
         "API server": None if record["state"] in {RecordState.ACCEPTED, RecordState.OBSERVED} else record["answer"],
@@ -119,22 +116,6 @@ def _story(record: Json, stated: StatedCauses) -> dict[str, str | None]:
         "replacement": record["replacement"] and f"{record['replacement']} on {record['replacementNode'] or 'no node'}",
         "result": benefit["message"] + ("" if benefit["final"] else " so far") if benefit else record["effect"],
     }
-
-
-def _usage(evidence: Mapping[str, float]) -> str:
-    """Describe the pod at its eviction. A record has its usage only as a share of the node."""
-    parts = []
-    if (share := evidence.get(f"pod.{CPU}")) is not None:
-        amount = f"under {format_share(_LEAST_SHARE)}" if share < _LEAST_SHARE else format_share(share)
-        parts.append(f"used {amount} of its node's CPU")
-    requests = [
-        f"{format_quantity(resource, round(requested))} {label}"
-        for resource, label in ((CPU, "CPU"), (MEMORY, "memory"))
-        if (requested := evidence.get(REQUEST_PREFIX + resource))
-    ]
-    if requests:
-        parts.append(f"requested {name_some(requests)}")
-    return "; ".join(parts)
 
 
 def _figures(record: Json) -> dict[str, str | None]:

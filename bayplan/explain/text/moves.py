@@ -129,7 +129,7 @@ def _checks(eviction: Json, stated: StatedCauses) -> Iterator[str]:
             as_above.append(check)
     if as_above:
         yield f"as above: {name_some(as_above, most=len(as_above))}"
-    obstacles = (refusal.get("noSurge") for refusal in (*eviction["rails"], *eviction["declined"]))
+    obstacles = (refusal["noSurge"] for refusal in (*eviction["rails"], *eviction["declined"]))
     if obstacle := next(filter(None, obstacles), None):
         stated.add(NO_SURGE, pod)
         if stated.add((NO_SURGE, obstacle)):

@@ -1,14 +1,12 @@
 """Puts into words what a namespace shows about its pods' moves."""
 
-from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
-from bayplan.explain.text.layout import to_the_second
-
-_Json = Mapping[str, Any]
+from bayplan.explain.text.layout import Detail, Json, to_the_second
 
 
-def describe_state(answer: _Json) -> str:
+def describe_state(answer: Json) -> str:
     """Return the first line of an answer."""
     state = ""
     if answer["kind"] == "pod":
@@ -16,7 +14,7 @@ def describe_state(answer: _Json) -> str:
     return f"{answer['kind']} {answer['name']}{state}"
 
 
-def describe_moves(moves: Iterable[_Json]) -> list[str]:
+def describe_moves(moves: Iterable[Json]) -> list[str]:
     """Return a line for each replacement."""
     return [
         f"{to_the_second(move['at'])} {move['pod']} replaces {move['replaces'] or 'a pod'}, {move['cause']}"
@@ -24,11 +22,10 @@ def describe_moves(moves: Iterable[_Json]) -> list[str]:
     ]
 
 
-def describe_past(answer: _Json, most: int | None) -> Iterator[str]:
+def describe_past(answer: Json, detail: Detail) -> Iterator[str]:
     """Yield the newest replacements and Events. Refusals repeat, so they must not crowd out a move."""
     events = sorted(answer["events"], key=lambda event: event["reason"] == "EvictionRefused")
     told = [f"{to_the_second(event['at'])} {event['reason']}: {event['message']}" for event in events]
+    detail = replace(detail, most=detail.most and 2 * detail.most)  # a move has several Events
     for lines in (describe_moves(answer["moves"]), told):
-        yield from lines[:most]
-        if most is not None and len(lines) > most:
-            yield f"and {len(lines) - most} more (--all)"
+        yield from (*lines[: detail.most], *detail.rest(lines))

@@ -449,14 +449,6 @@ def test_nodes_are_listed_with_their_load_in_percent(saved):
     assert "    n2  cpu 5%\n" in explain("pod", "default/web-0", *saved(loads=(0.5, 0.05)))
 
 
-def test_an_eviction_gives_the_pods_usage_and_requests_in_familiar_units(saved):
-    evidence = {"grace": 30.0, "pod.cpu": 0.000274, "request.cpu": 50.0, "request.memory": 2.0**26}
-
-    text = explain("eviction", "uid-gone", *saved(records=(replace(RECORD, evidence=evidence),)))
-
-    assert "used under 0.1% of its node's CPU; requested 50m CPU and 64Mi memory" in text
-
-
 @pytest.mark.parametrize(("unplaced", "left"), [(0, "no pod is"), (2, "2 pods are")])
 def test_a_plan_begins_with_its_moves_and_who_is_left_waiting(api, unplaced, left):
     steps = tuple(PlanEntry(action=PlanAction.MOVE, namespace="default", pod=name, uid=name) for name in "ab")
@@ -478,6 +470,16 @@ def test_what_bayplan_waits_for_comes_right_under_the_first_line(saved):
 
     assert lines[1] == "A pod moves in about 4 min."
     assert "Reasons to move it" not in lines
+
+
+def test_a_pending_pod_is_told_that_the_descheduler_is_not_reporting(api):
+    unschedulable = {"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}
+    conditions = [unschedulable | {"lastTransitionTime": timestamp(NOW - 60)}]
+    api.server.put(merged(api.server.find("pods", "large-0"), {"status": {"conditions": conditions}}))
+    api.answers["configmaps"] = {"data": {"policy.yaml": POLICY.replace("solver: repaired", "trigger: stable-queue")}}
+    api.answers["deschedulerreports"] = {"status": {"state": "acting", "staleAt": "2020-01-01T00:00:00Z"}}
+
+    assert explain("pod", "default/large-0").splitlines()[1].startswith("Nothing moves, because the descheduler is not")
 
 
 def test_a_memory_score_is_not_given_as_the_load_before_and_after(saved):

@@ -82,7 +82,6 @@ def test_the_owners_settings_are_listed(api, names):
     assert answer["mode"] is None
     assert answer["settings"] == [
         "annotation bayplan.dev/no-evict='yes' on the pod: Bayplan does not move it, but a drain does",
-        "annotation bayplan.dev/surge='false' on the pod",
         "no replacement starts first: annotation bayplan.dev/surge='false' on the pod",
         "no PDB selects it",
     ]
