@@ -30,7 +30,8 @@ from policies.eviction.checks.history import moves_that_led_to
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.going_back import cores_back_home
-from policies.eviction.overload_gain import OverloadGain
+from policies.eviction.objective_effects import expected_cpu_use
+from policies.eviction.overload_gain import OverloadGain, capacities
 from policies.eviction.spreading import must_keep_spread, spread_of
 from policies.eviction.verdict.intents import (
     GO_BACK,
@@ -354,6 +355,21 @@ def _keep_with_net_gain(
     useful.close(~effects.fits, f"already over {format_share(1 - minimum - UNCOUNTABLE_MARGIN)} load")
     if policy.eviction.net_gain == "required" and not intent.cures:
         useful.close(~effects.gains | _takes_nothing(candidate, moves.contested), "no net gain")
+        if moves.contested == CPU and candidate.pressure and CPU in candidate.node_scores:
+            useful.close(_saturated_like_source(candidate, forecast), "that would be as busy as the pod's node")
+
+
+def _saturated_like_source(candidate: Candidate, forecast: ClusterForecast) -> Mask:
+    """Return the nodes that the pod would take to the CPU usage at which pressure has saturated its own node.
+
+    A destination's pressure cannot be measured beforehand. But with no more CPUs, it rises at least as early.
+    """
+    rows = forecast.occupancy.rows
+    signals = forecast.context.policy.signals
+    cpus = rows.last(_saturated_like_source, (signals,), lambda: capacities(rows.nodes, CPU, signals))
+    source_use = candidate.node_scores[CPU] - (candidate.pressure or 0.0)
+    use = expected_cpu_use(forecast) + forecast.load_of(candidate).get(CPU, 0.0)
+    return np.asarray((cpus <= cpus[rows.row[candidate.node]]) & (use >= source_use))
 
 
 def _costs(
