@@ -42,13 +42,6 @@ PASSAGES: Final[Mapping[str, tuple[Passage, ...]]] = {
         _PIPX,
         _ASSESS,
     ),
-    "docs/assess.md": (
-        Passage(
-            "No images are published, so `--registry` says where you pushed them.",
-            "If you push your own images, add `--registry` to say where.",
-        ),
-        _ASSESS,
-    ),
     "docs/is-it-for-you.md": (
         Passage("larger clusters are simulated. No images are published.\n", "larger clusters are simulated.\n"),
     ),
