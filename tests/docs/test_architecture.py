@@ -61,12 +61,9 @@ def test_missing_paths_are_found():
 
 
 def test_layers_in_the_tour_are_those_that_are_checked():
-    assert layers_told_in(TOUR) == [
-        layers_checked_by("one direction: bayplan, simulator, services, sources, policies"),
-        layers_checked_by("commands do not import each other"),
-        layers_checked_by("layers inside policies"),
-        layers_checked_by("layers inside the descheduler"),
-    ]
+    checked = layers_checked_by("one direction: bayplan, simulator, services, sources, policies")
+
+    assert layers_told_in(TOUR) == [checked]
 
 
 def test_each_module_that_other_programs_may_import_is_named_in_full_and_exists():

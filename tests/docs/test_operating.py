@@ -96,13 +96,12 @@ def test_alerts_are_rules_with_an_expression_each() -> None:
     assert all("bayplan_" in rule["expr"] for rule in group["rules"])
 
 
-def test_reasons_in_the_table_have_their_place_in_the_reference() -> None:
-    table = TROUBLES.partition("| reason |")[2].partition("\n\n")[0]
-    named = {name for row in table.splitlines()[2:] for name in re.findall(r"`([a-z-]+)`", row.split("|")[1])}
+def test_reasons_to_wait_have_their_place_in_the_reference() -> None:
+    named = re.findall(r"`([a-z-]+)`", re.findall(r"If the reason is (.*?), you need only wait", TROUBLES)[0])
     reference = (DOCS / "reference/reasons.md").read_text()
 
-    assert len(named) > 5
-    assert {name for name in named if not re.search(rf"`{name}`|# {name}\n", reference)} == set()
+    assert named
+    assert [name for name in named if f"# `{name}`\n" not in reference] == []
 
 
 def test_every_state_is_explained() -> None:

@@ -1,4 +1,4 @@
-"""docs/reference/commands.md has every command, option, variable and exit code, and its examples are valid."""
+"""docs/reference/commands.md has every command, option, variable and exit code. The help's examples are valid."""
 
 import re
 import shlex
@@ -12,6 +12,7 @@ from manual import commands as commands_page
 
 PAGE = commands_page.render()
 LEAVES = dict(commands_page.leaf_commands())
+EXAMPLES = "\n".join(command.epilog or "" for command in LEAVES.values())
 
 
 def section(title):
@@ -61,7 +62,7 @@ def test_every_exit_code_has_a_row(code):
     assert f"\n| {code.value} | " in section("Exit codes")
 
 
-@pytest.mark.parametrize("example", re.findall(r"^\$ (bayplan [^>\n]*)", PAGE, re.MULTILINE))
+@pytest.mark.parametrize("example", re.findall(r"\$ (bayplan [^>\n]*)", EXAMPLES))
 def test_every_example_has_a_command_and_options_that_exist(example):
     path = next(path for path in LEAVES if f"{example} ".startswith(f"{path} "))
     command = LEAVES[path]

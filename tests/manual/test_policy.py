@@ -4,7 +4,6 @@ import re
 from functools import reduce
 
 import pytest
-import yaml
 
 from manual import policy as policy_page
 from manual.policy.settings_list import _LINKED
@@ -118,8 +117,6 @@ def test_every_rule_has_a_heading_and_its_own_settings(name):
 
     assert ("**On" if runs else "**Off") in section
     assert ("needs metrics" in section) == RULE_TYPES[name].needs_steering
-    for example in re.findall(r"```yaml\n(.*?)```", section, re.DOTALL):
-        assert name in yaml.safe_load(example)["policy"]["rules"]
     assert keys_below(f"rules.{name}") | COMMON_KEYS == set(fields_by_yaml_key(RULE_TYPES[name]))
 
 

@@ -15,7 +15,7 @@ from policies.values.formatting import first_and_count, format_count
 
 _NO_ROOM: Final = "OutOf"  # the kubelet appends the resource: OutOfcpu, OutOfpods, OutOfnvidia.com/gpu
 _ONE_SCHEDULER: Final = (
-    f"{write_value('layout', 'webhook')}, which needs no second scheduler: docs/install.md#choose-a-layout"
+    f"{write_value('layout', 'webhook')}, which needs no second scheduler: docs/setup/layouts.md#choose-a-layout"
 )
 
 

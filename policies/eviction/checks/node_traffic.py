@@ -17,8 +17,6 @@ NODE_TRAFFIC: Final = "node-traffic"
 def check_node_traffic(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Clients reach the pod through its node: by a host port, the host's network, or a `Local` traffic policy.
 
-    They would keep sending to the old node after a move, until a load balancer or a person notices.
-
     What to do: If connections may be lost, annotate the workload with `bayplan.dev/move-for-load: "true"`.
     """
     pod = candidate.pod

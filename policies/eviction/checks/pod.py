@@ -250,16 +250,9 @@ _WITHOUT_PREFERENCE: Final = tuple(key for key in pods.VETOES if key != PREFER_N
 def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """An opt-out annotation on the pod, its workload or its node forbids the eviction.
 
-    * `bayplan.dev/no-evict: "true"`, also on a node.
-    * `karpenter.sh/do-not-disrupt: "true"`, also on a node. On a pod, a duration such as `4h` counts from its start.
-    * `karpenter.sh/do-not-evict: "true"`.
-    * `karpenter.sh/do-not-consolidate: "true"`, also on a node.
-    * `cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`.
-    * `descheduler.alpha.kubernetes.io/prefer-no-eviction: "true"`.
-    * `descheduler.alpha.kubernetes.io/evict: "false"`.
-
-    A value that Bayplan cannot read, such as `"False"` or an empty one, also protects the pod. Bayplan reads the
-    annotations of Deployments, StatefulSets and ReplicaSets. For other workloads, annotate the pod template.
+    That is `bayplan.dev/no-evict`, or [another tool's](../setup/application-teams.md#annotations-of-other-tools).
+    Bayplan reads the annotations of Deployments, StatefulSets and ReplicaSets. For other workloads, annotate the pod
+    template.
 
     What to do: Ask whoever set the annotation whether it can go.
 

@@ -39,9 +39,8 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     That is an emptyDir, a hostPath, an ephemeral or writable inline CSI volume, or a PVC that the pod owns or that is
     being deleted. Known scratch space, such as an emptyDir at `/tmp`, does not count.
 
-    What to do: If the data may be lost, name the volumes in a pod annotation:
-    `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`. Or list all their mount paths,
-    including those of sidecars and init containers, in `eviction.discardEmptyDirs.matching.add`.
+    What to do: If the data may be lost,
+    [release the volume](../setup/which-pods-move.md#emptydir-hostpath-and-local-storage).
 
     `safe-to-evict: "true"` allows all of a pod's emptyDirs and hostPaths to be lost. The other settings that do so are
     the rest of `eviction.discardEmptyDirs`, and `eviction.evictPodsWithHostPaths`.

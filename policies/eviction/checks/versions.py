@@ -18,8 +18,6 @@ OTHER_VERSION: Final = "other-version"
 def check_floating_tag(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """One of the pod's images has no digest, and its tag is missing or is `latest`, `stable` or `main`.
 
-    A new pod could therefore get another version than the old one.
-
     What to do: Name a fixed version in the image, or annotate the workload with `bayplan.dev/move-for-load: "true"`.
     """
     pod = candidate.pod

@@ -16,8 +16,8 @@ WORK_IN_PROGRESS: Final = "work-in-progress"
 def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod is a worker, and has not been measured to be idle.
 
-    A pod is a worker if no Service selects it, or if it looks like a queue worker or build agent. An unmeasured worker
-    never counts as idle, and neither does one with a GPU. A busy worker stays even if its node runs short of memory.
+    An unmeasured [worker](../setup/which-pods-move.md#busy-workers) never counts as idle, and neither does one with a
+    GPU. A busy worker stays even if its node runs short of memory.
 
     What to do: If its tasks are safe to retry, annotate it with `bayplan.dev/move-for-load: "true"`.
 

@@ -1,7 +1,6 @@
 """Renders docs/reference/commands.md from the help of the commands."""
 
 import inspect
-import textwrap
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Final
@@ -60,9 +59,6 @@ def _section(path: str, commands: dict[str, click.Command]) -> Iterator[str]:
     if arguments:
         yield f"Usage: `{path} {' '.join(arguments)}`"
     yield from map(_paragraph, details)
-    if command.epilog:
-        command_lines = textwrap.dedent(command.epilog.partition(":\n")[2])
-        yield f"```console\n{command_lines}\n```"
 
     first_alike = next(other for other in commands if commands[other].params is command.params)
     if first_alike == path:

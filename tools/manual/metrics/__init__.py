@@ -42,12 +42,8 @@ _EVENTS: Final = """\
 ## Events
 
 Bayplan writes Events on the pod, its workload or its node. A repeat raises the count of the existing Event. \
-A message ends where it would name something in another namespace. The EvictionRecord or PlacementPlan has the rest. \
-To see those of one workload, run:
-
-```console
-$ kubectl -n shop events --for deployment/web
-```
+[A message is cut short](../operate/security.md#what-a-team-learns-about-others) where it would name something in \
+another namespace.
 """
 
 
@@ -70,7 +66,7 @@ def render() -> str:
 
 def _metrics() -> Iterator[str]:
     yield "## Prometheus metrics"
-    yield "Labels are in brackets. A name that ends in `_total` is a counter. The others are gauges, unless marked."
+    yield "Labels are in parentheses. A name that ends in `_total` is a counter. The others are gauges, unless marked."
     listed: set[str] = set()
     for service, metrics in metrics_by_service().items():
         yield f"### Metrics of the {service}"

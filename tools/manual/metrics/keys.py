@@ -13,6 +13,10 @@ _SERVICES: Final = tuple(
 _KEY: Final = re.compile(r"""["']((?:[a-z0-9-]+\.)+(?:dev|io|sh)/(?!v\d)[\w.-]+)["']""")
 _SET_BY_USERS: Final = "Set this"
 _OF_THE_CHART: Final = ("bayplan.dev/checked", "bayplan.dev/parent-chart", "bayplan.dev/layout")
+# How the docstrings begin of the keys by which Bayplan's own processes talk to each other.
+_INTERNAL: Final = re.compile(
+    r"On (?:the|an?) (?:[\w']+ )?(?:DeschedulerReport|Lease|EvictionHold|PlanSlots|admission)"
+)
 
 
 def keys_in_source() -> set[str]:
@@ -22,20 +26,19 @@ def keys_in_source() -> set[str]:
 
 
 def sections() -> Iterator[str]:
-    """Yield Bayplan's own keys with their docstrings."""
+    """Yield the keys that Bayplan writes on the user's objects, with their docstrings."""
     own_keys = {key for key in keys_in_source() if "bayplan" in key}
     described = [found for found in described_constants(*_SERVICES, containing="bayplan") if found.word in own_keys]
     if missing := own_keys - {*_OF_THE_CHART} - {key.word for key in described}:
         raise ValueError(f"these keys need a constant with a docstring: {sorted(missing)}")
     described.sort(key=lambda key: key.word)
     yield "## Annotations, labels and taints"
-    yield "### Those that you set"
-    yield as_list([key for key in described if key.meaning.startswith(_SET_BY_USERS)])
-    yield "Bayplan also respects [the opt-out annotations of other tools](reasons.md#veto)."
-    yield "### Those that Bayplan writes"
-    yield from _by_place([key for key in described if not key.meaning.startswith(_SET_BY_USERS)])
-    notes = ", ".join(f"`{key}`" for key in _OF_THE_CHART)
-    yield f"The chart also keeps notes for its next upgrade on the ConfigMap `bayplan-policy`: {notes}."
+    yield (
+        "[For application teams](../setup/application-teams.md#what-you-can-set) lists those that you can set. "
+        "Bayplan writes the ones below. The annotations on its own objects, such as its Leases, are internal."
+    )
+    written = [key for key in described if not key.meaning.startswith(_SET_BY_USERS)]
+    yield from _by_place([key for key in written if not _INTERNAL.match(key.meaning)])
 
 
 def _by_place(keys: list[Description]) -> Iterator[str]:

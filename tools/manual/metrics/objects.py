@@ -24,8 +24,8 @@ _STATES: Final[Mapping[str, Mapping[str, type[Enum]]]] = {
 _INTRODUCTION: Final = """\
 ## Custom resources (CRDs)
 
-Bayplan keeps its state in its own namespace. The fields below are those that `kubectl get -o wide` prints. \
-`kubectl explain` describes all the others:
+Bayplan keeps its state in its own namespace. This section explains the states that `kubectl get` prints. \
+`kubectl explain` describes the other fields:
 
 ```console
 $ kubectl -n bayplan-system get evictionrecords -o wide
@@ -42,8 +42,7 @@ def sections() -> Iterator[str]:
         (version,) = crd.content["spec"]["versions"]
         yield f"### {kind}"
         yield version["schema"]["openAPIV3Schema"]["description"]
-        columns = [column for column in version["additionalPrinterColumns"] if column["name"] != "Age"]
-        yield "\n".join(f"* `{column['jsonPath'].lstrip('.')}`: {column['description']}." for column in columns)
+        columns = {column["jsonPath"]: column["name"].upper() for column in version["additionalPrinterColumns"]}
         for field, states in _STATES.get(kind, {}).items():
-            yield f"The values of `{field}` are:"
+            yield f"The column `{columns[f'.{field}']}` shows `{field}`:"
             yield as_list(described_members(states))

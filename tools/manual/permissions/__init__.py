@@ -21,7 +21,7 @@ _INTRODUCTION: Final = """\
 This page lists the RBAC permissions of each ServiceAccount, and the admission policies that narrow them. \
 [Security](../operate/security.md) says what a stolen token could do, and how to run with fewer permissions.
 
-The brackets give the verbs, and whether they apply in the whole *cluster* or only in Bayplan's *own namespace*. \
+The parentheses give the verbs, and whether they apply in the whole *cluster* or only in Bayplan's *own namespace*. \
 The chart grants less where your policy allows it. For example, with `scope.namespaces.include` it grants the \
 permissions to change pods only in those namespaces.
 
@@ -36,7 +36,7 @@ _COMMANDS: Final = """\
 
 The command acts with your own permissions, and names what it could not read.
 
-* `assess`, `status`, `explain` and `doctor` list what the descheduler lists, Services included, and read Bayplan's \
+* `assess`, `status`, `explain` and `doctor` list what the descheduler lists, and read Bayplan's \
 ConfigMap, Leases and custom resources. To ask the extender, they need `get` and `create` on `pods/portforward` in \
 Bayplan's namespace.
 * `doctor` also reads CRDs and admission configurations, and creates `subjectaccessreviews`. Its dry runs need \

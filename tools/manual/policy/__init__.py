@@ -1,11 +1,8 @@
 """Renders docs/reference/policy.md: the introductions in this folder, and the tables of `tables.py`."""
 
-import textwrap
 from pathlib import Path
 from string import Template
 from typing import Final
-
-import yaml
 
 from manual.heading import heading
 from manual.markdown import page
@@ -21,14 +18,8 @@ def render() -> str:
         placeholders="\n".join(f"* `${name}` is {meaning}" for name, meaning in PLACEHOLDERS.items()),
     )
     title = heading("Policy and rules", "policies/model and tools/manual/policy")
-    return page([title, introduction, tables.render(), _read("rules.md"), tables.render_rules(_rule_examples())])
+    return page([title, introduction, tables.render(), _read("rules.md"), tables.render_rules()])
 
 
 def _read(name: str) -> str:
     return (_FOLDER / name).read_text(encoding="utf-8")
-
-
-def _rule_examples() -> dict[str, str]:
-    """Return each rule's example as a block of values.yaml."""
-    examples: dict[str, str] = yaml.safe_load(_read("rule_examples.yaml"))
-    return {name: f"```yaml\npolicy:\n  rules:\n{textwrap.indent(text, '    ')}```" for name, text in examples.items()}

@@ -3,7 +3,7 @@
 The tables give the value that a new user has, which is that of the preset `recommended-v2`.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from functools import reduce
 from typing import Any, Final
 
@@ -52,8 +52,8 @@ def render() -> str:
     return page(blocks)
 
 
-def render_rules(examples: Mapping[str, str]) -> str:
-    """Return the settings that all rules share, and a heading for each rule, with its example if it has one."""
+def render_rules() -> str:
+    """Return the settings that all rules share, and a heading for each rule."""
     definitions = json_schema()["$defs"]
     listed = _preset_values()["rules"]
     common = definitions[RuleSettings.__name__]
@@ -71,7 +71,6 @@ def render_rules(examples: Mapping[str, str]) -> str:
         values = Values(chosen=listed.get(name, built_in), built_in=built_in)
         state = f"**{'On' if name in running else 'Off'}{', needs metrics' if rule.needs_steering else ''}.**"
         blocks += [f"### Rule {name}", f"{state} {' '.join(section['description'].split())}"]
-        blocks.append(examples.get(name, ""))
         blocks += _table(list_settings(f"rules.{name}", section | {"properties": own}, values, definitions))
     return page(blocks)
 

@@ -38,11 +38,8 @@ def _entry(check: SafetyCheck) -> list[str]:
     """Return a check's heading, meaning and advice. Paragraphs after the advice are for developers."""
     meaning, _, rest = inspect.cleandoc(check.run.__doc__ or "").partition(_ADVICE)
     advice = rest.partition("\n\n")[0]
-    meaning = meaning.strip()
-    has_list = "\n\n* " in meaning
-    if not has_list:
-        meaning = meaning.replace("\n\n", " ", 1)  # the summary line opens the first paragraph
-    paragraphs = [text if text.startswith("* ") else _on_one_line(text) for text in meaning.split("\n\n")]
+    meaning = meaning.strip().replace("\n\n", " ", 1)  # the summary line opens the first paragraph
+    paragraphs = [_on_one_line(text) for text in meaning.split("\n\n")]
     return [f"### `{check.name}`", *paragraphs, shown_advice(_on_one_line(advice))]
 
 

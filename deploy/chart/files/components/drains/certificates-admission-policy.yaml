@@ -2,6 +2,7 @@
 # In the webhook's Secret it admits only a certificate: an annotation could have a controller copy other Secrets there.
 #
 # Allows only a new path, a new `caBundle` unless cert-manager injects it, and a certificate in the webhook's Secret.
+#
 # Trivy rates the permission to patch a webhook configuration as critical (KSV-0114), because it does not see this policy.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
