@@ -76,7 +76,7 @@ class BackgroundWork:
         """Start the watches, and a thread for each task."""
         self._workers.watch.start(self._stopping)
         for name, task in self._tasks().items():
-            thread = supervised_thread(name, task, stop=self._stopping, health=self._health, clock=self._clock)
+            thread = supervised_thread(name, task, stop=self._stopping, health=self._health)
             self._threads.append(thread)
             thread.start()
 

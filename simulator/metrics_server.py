@@ -12,10 +12,10 @@ from simulator.prometheus import Scraper, SimulatedPrometheus, SimulatedScrape, 
 from sources.kube.api import ApiResponse, StatusError
 from sources.signals.combined import CombinedReader
 from sources.signals.metrics_server_history import KeptUsageReader
-from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.reader import InventoryProvider, SignalReader
 
 
-def metrics_server_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvider) -> OpenReader:
+def metrics_server_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvider) -> SignalReader:
     """Return the reader of a policy that keeps metrics-server's usage, with simulated objectives."""
     rest = policy.without_load()
     clock = scraper.server.clock

@@ -25,7 +25,7 @@ from simulator.kube.server import ApiServer, NonBlockingApi
 from simulator.metrics_server import metrics_server_reader
 from simulator.prometheus import InProcessSlacks, Scraper, extender_reader, simulated_reader
 from sources.policy_file import PolicyFile
-from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.reader import InventoryProvider, SignalReader
 
 OWN: Final = "bayplan-system"
 _RENEW_INTERVAL: Final = 2.0
@@ -247,7 +247,7 @@ class SimulatedDescheduler:
             self._due[name] = now + seconds
             do()
 
-    def _open(self, policy: Policy, inventory: InventoryProvider) -> OpenReader:
+    def _open(self, policy: Policy, inventory: InventoryProvider) -> SignalReader:
         if policy.signals.source == "metrics-server":
             return metrics_server_reader(policy, self._scraper, inventory)
         return simulated_reader(policy, self._scraper, inventory, self._clock)

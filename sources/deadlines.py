@@ -68,10 +68,8 @@ class _BoundedConnection(HTTPConnection):
             super().connect()
         except (OSError, HTTPError) as problem:
             raise NotConnectedError(str(problem)) from problem
-        if self.timeout is not None:
-            self._spend(began)
-
-    def _spend(self, began: float) -> None:
+        if self.timeout is None:
+            return
         left = float(self.timeout or 0.0) - (time.monotonic() - began)
         if left <= 0:
             self.close()

@@ -48,22 +48,13 @@ class PolicyFile:
         self._in_force = content
         self._seen: bytes | None = content  # None if the file could not be read
         loaded = _parse(content, path)
-        self._current = self._as_followed(loaded)
-        self._trouble: str | None = None
+        self.current = self._as_followed(loaded)
+        self.trouble: str | None = None
         self.reloaded = 0
         self.rejected = 0
         _log_warnings(loaded)
         if once and loaded.left_out_of_single_runs:
             _LOG.info("%s", loaded.left_out_of_single_runs)
-
-    @property
-    def current(self) -> LoadedPolicy:
-        return self._current
-
-    @property
-    def trouble(self) -> str | None:
-        """Why the file's current content was rejected, or None if it is the active policy."""
-        return self._trouble
 
     def listen(self, listener: PolicyListener) -> None:
         """Set the callback for new policies, which runs in the polling thread."""
@@ -79,7 +70,7 @@ class PolicyFile:
         if content == self._in_force:
             # An invalid change was reverted.
             self._seen = content
-            self._trouble = None
+            self.trouble = None
             return False
         if content == self._seen:
             return False
@@ -98,17 +89,17 @@ class PolicyFile:
         return loaded.for_single_run() if self._once else loaded
 
     def _accept(self, content: bytes, loaded: LoadedPolicy) -> bool:
-        changed = loaded.hash != self._current.hash  # the hash ignores comments and key order
-        if changed and self._listener is not None:
-            self._listener(loaded)  # first: if it fails, the next poll tries again
+        changed = loaded.hash != self.current.hash  # the hash ignores comments and key order
         if changed:
-            _LOG.info("policy %s replaced by %s", self._current.hash, loaded.hash)
+            if self._listener is not None:
+                self._listener(loaded)  # first: if it fails, the next poll tries again
+            _LOG.info("policy %s replaced by %s", self.current.hash, loaded.hash)
             _log_warnings(loaded)
             self.reloaded += 1
-        self._current = loaded
+        self.current = loaded
         self._seen = content
         self._in_force = content
-        self._trouble = None
+        self.trouble = None
         return changed
 
     def _reject(self, seen: bytes | None, errors: PolicyErrors) -> None:
@@ -117,8 +108,8 @@ class PolicyFile:
         self._seen = seen
         self.rejected += 1
         when = format_time(self._clock.now())
-        self._trouble = (
-            f"keeping policy {self._current.hash} because the file is invalid (as of {when}): "
+        self.trouble = (
+            f"keeping policy {self.current.hash} because the file is invalid (as of {when}): "
             f"{first_and_count(errors.problems)}"
         )
         for problem in errors.problems[:_LOGGED]:

@@ -139,27 +139,19 @@ class Health:
         )
 
 
-def supervise(
-    name: str,
-    run: Callable[[], None],
-    *,
-    stop: threading.Event,
-    health: Health,
-    clock: Clock | None = None,
-) -> None:
+def supervise(name: str, run: Callable[[], None], *, stop: threading.Event, health: Health) -> None:
     """Run a task in the calling thread until `stop` is set, restarting it with back-off if it fails or returns.
 
     Every background task runs under this, so that failures are logged and counted in `health`.
     """
-    clock = clock or SystemClock()
     failures = 0
     while not stop.is_set():
         health.report(name, TaskState.RUNNING)
-        began = clock.monotonic()
+        began = health.clock.monotonic()
         error = _run_once(name, run)
         if stop.is_set():
             break
-        failures = 1 if clock.monotonic() - began > _SETTLED_AFTER else failures + 1
+        failures = 1 if health.clock.monotonic() - began > _SETTLED_AFTER else failures + 1
         if error is None:
             _LOG.error("task %s returned and will be restarted", name)
             health.restarted(name, _RETURNED)
@@ -172,11 +164,9 @@ def supervise(
     health.report(name, TaskState.STOPPED)
 
 
-def supervised_thread(
-    name: str, task: Task, *, stop: threading.Event, health: Health, clock: Clock | None = None
-) -> threading.Thread:
+def supervised_thread(name: str, task: Task, *, stop: threading.Event, health: Health) -> threading.Thread:
     """Return a daemon thread, not started yet, that runs `task(stop)` under `supervise`."""
-    run = partial(supervise, name, partial(task, stop), stop=stop, health=health, clock=clock)
+    run = partial(supervise, name, partial(task, stop), stop=stop, health=health)
     return threading.Thread(target=run, name=name, daemon=True)
 
 

@@ -21,8 +21,6 @@ from typing import Any, Final, Protocol
 from sources.progress import PROGRESS
 from sources.prometheus.usage import METER
 
-type WorkerPopen = subprocess.Popen[bytes]
-
 _IMPORT_ROOT: Final = Path(__file__).resolve().parents[1]
 START_UP_FACTOR: Final = 4  # of the timeout of a first request: on a busy node, imports alone can use it up
 _PROGRESS_EVERY: Final = 1.0  # seconds; a quick read does not wake the parent
@@ -73,7 +71,9 @@ class Worker:
         self._kept = {} if kept is None else kept
         self._stop_interval = stop_interval
         self._lock = threading.RLock()
-        self._connection, self._process = spawn_with_pipe(module, *arguments)
+        self._connection, childs_end = Pipe()
+        with childs_end:
+            self._process = _spawn(module, childs_end.fileno(), *arguments)
 
     @property
     def pid(self) -> int:
@@ -214,22 +214,13 @@ class ParentLine:
             self.keep({})
 
 
-def spawn_with_pipe(module: str, *arguments: str) -> tuple[Connection, WorkerPopen]:
-    """Run a module in a child process, and return a connection to it and the process.
-
-    The child receives the file descriptor of its end of the pipe as its first argument.
-    """
-    ours, theirs = Pipe()
-    with theirs:
-        descriptor = theirs.fileno()
-        return ours, spawn_module(module, str(descriptor), *arguments, stdin=subprocess.DEVNULL, pass_fds=[descriptor])
-
-
-def spawn_module(module: str, *arguments: str, **options: Any) -> WorkerPopen:  # noqa: ANN401  # those of Popen
+def _spawn(module: str, descriptor: int, *arguments: str) -> subprocess.Popen[bytes]:
     """Run a module in a child process that can import Bayplan's packages but nothing from the working directory.
 
     Python adds the working directory to the import path for `-m` without `-P`, and for an empty entry in PYTHONPATH.
+    The child's first argument is the `descriptor` of its end of the pipe.
     """
     inherited = filter(None, os.environ.get("PYTHONPATH", "").split(os.pathsep))
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join([str(_IMPORT_ROOT), *inherited])}
-    return subprocess.Popen([sys.executable, "-P", "-m", module, *arguments], env=environment, **options)  # noqa: S603
+    command = [sys.executable, "-P", "-m", module, str(descriptor), *arguments]
+    return subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, pass_fds=[descriptor])  # noqa: S603

@@ -30,7 +30,7 @@ from sources.runtime import SystemClock
 from sources.signals.factory import open_load
 from sources.signals.prometheus.large_clusters import SparingSource
 from sources.signals.prometheus.narrowing import NarrowingReader
-from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.reader import InventoryProvider, SignalReader
 from sources.signals.unmeasured import EmptyReader
 from sources.snapshots.snapshot import Snapshot
 
@@ -124,13 +124,13 @@ def measure_cluster(
     return MeasuredCluster(snapshot, troubles)
 
 
-def _open_nothing(policy: Policy, _inventory: InventoryProvider) -> OpenReader:
+def _open_nothing(policy: Policy, _inventory: InventoryProvider) -> SignalReader:
     return EmptyReader(policy.signals.step)
 
 
 def _open_reader(
     api: KubeClient, policy: Policy, inventory: InventoryProvider, *, namespace: str, installed: bool
-) -> OpenReader:
+) -> SignalReader:
     signals = policy.signals
     if signals.source != "prometheus" or not (signals.resources or policy.slos):
         if installed:

@@ -16,7 +16,8 @@ from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.client import KubeClient
 from sources.kube.enrolment import EnrolmentReader
-from sources.kube.related import RelatedObjects, named
+from sources.kube.listing import named
+from sources.kube.related import RelatedObjects
 from sources.runtime import SystemClock
 from sources.signals.prometheus.reader import QuerySource
 

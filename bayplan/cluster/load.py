@@ -18,7 +18,7 @@ from sources.metrics_server.pods import read_pod_usage
 from sources.signals.factory import open_load
 from sources.signals.prometheus.narrowing import NarrowedQueryRunner
 from sources.signals.prometheus.reader import PrometheusReader, QuerySource
-from sources.signals.reader import Inventory, OpenReader
+from sources.signals.reader import Inventory, SignalReader
 
 
 class LoadUnreadableError(Exception):
@@ -60,7 +60,7 @@ class LoadReader:
             if pods and not any(samples):
                 raise LoadUnreadableError("metrics-server is not installed, or has no samples of these pods")
             pairs = zip(pods, samples, strict=True)
-            return {pod.uid: sample.amounts[resource] for pod, sample in pairs if sample and resource in sample.amounts}
+            return {pod.uid: sample[resource] for pod, sample in pairs if sample and resource in sample}
         names = [*map(str, pods)]
         inventory = Inventory(nodes=nodes, pods=frozenset(names))
         runner = NarrowedQueryRunner(self._policy, inventory, residents=names, replicas=names)
@@ -70,7 +70,7 @@ class LoadReader:
                 raise LoadUnreadableError(failure)
         return {pod.uid: use for pod in pods if (use := grid.newest(str(pod))) is not None}
 
-    def _open(self, inventory: Inventory) -> OpenReader:
+    def _open(self, inventory: Inventory) -> SignalReader:
         if self._policy.signals.source != "prometheus":
             return open_load(self._policy, lambda: inventory, api=self._api)
         return PrometheusReader(self._policy, self._prometheus(), lambda: inventory)

@@ -17,7 +17,8 @@ from policies.scope import left_out_nodes
 from policies.values.cluster import Cluster
 from sources.kube import listing
 from sources.kube.api import StatusError
-from sources.kube.related import ObjectQuery, RelatedObjects
+from sources.kube.listing import ObjectQuery
+from sources.kube.related import RelatedObjects
 
 _DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
 

@@ -19,7 +19,8 @@ from sources.kube import listing
 from sources.kube.api import ApiError
 from sources.kube.client import KubeClient
 from sources.kube.decode.fields import MalformedObject
-from sources.kube.related import ObjectQuery, RelatedObjects
+from sources.kube.listing import ObjectQuery
+from sources.kube.related import RelatedObjects
 from sources.runtime import SystemClock
 
 ROOM: Final = "room for replacements"

@@ -55,7 +55,7 @@ from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.leases import heartbeat_prefix, read_controls
-from sources.kube.related import ObjectQuery, named
+from sources.kube.listing import ObjectQuery, named
 from sources.kube.report.misplaced_since import decode_since
 from sources.kube.report.objective_limits import decode_tolerances
 from sources.kube.workloads import ScaleReader, controller_refs

@@ -28,7 +28,8 @@ from policies.values.surges import SURGE
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.decode.fields import MalformedObject, decode_checked
-from sources.kube.related import RelatedObjects, named
+from sources.kube.listing import named
+from sources.kube.related import RelatedObjects
 
 _NAME: Final = r"([a-z0-9](?:[-.a-z0-9]*[a-z0-9])?)"
 _REPLACEMENT: Final = re.compile(f"replacement {_NAME}")

@@ -45,7 +45,7 @@ from sources.runtime import keep_freed_memory
 from sources.signals import reader
 from sources.signals.factory import open_signals
 from sources.signals.prober import probe_in_child
-from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.reader import InventoryProvider, SignalReader
 
 if TYPE_CHECKING:
     from descheduler.plans.solve.request_solver import PlanningResult
@@ -148,7 +148,7 @@ def _setting(
 ) -> DeschedulerConfig:
     past = UsagePast()
 
-    def open_reader(opened: Policy, inventory: InventoryProvider) -> OpenReader:
+    def open_reader(opened: Policy, inventory: InventoryProvider) -> SignalReader:
         return open_signals(opened, inventory, api=api, past=past)
 
     return DeschedulerConfig(

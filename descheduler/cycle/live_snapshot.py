@@ -24,10 +24,10 @@ from sources.kube.enrolment import EnrolmentReader
 from sources.kube.report.objective_limits import decode_tolerances
 from sources.kube.workloads import ScaleReader
 from sources.runtime import Clock
-from sources.signals.reader import InventoryProvider, OpenReader, SignalReader
+from sources.signals.reader import InventoryProvider, SignalReader
 from sources.snapshots.snapshot import Snapshot, Use
 
-type SignalReaderFactory = Callable[[Policy, InventoryProvider], OpenReader]
+type SignalReaderFactory = Callable[[Policy, InventoryProvider], SignalReader]
 
 
 def take_live_snapshot(

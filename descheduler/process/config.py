@@ -14,12 +14,12 @@ from policies.model.policy import Policy
 from sources.kube.api import KubeApi
 from sources.runtime import Clock, SystemClock
 from sources.signals.prober import RunProbes
-from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.reader import InventoryProvider, SignalReader
 
 if TYPE_CHECKING:
     from descheduler.plans.service import OpenSolver
 
-type OpenSignals = Callable[[Policy, InventoryProvider], OpenReader]
+type OpenSignals = Callable[[Policy, InventoryProvider], SignalReader]
 """Opens a policy's signal reader, given a function that returns the objects whose series are read."""
 
 

@@ -28,8 +28,8 @@ from sources.kube.custom_resources import decode_record, records_path
 from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.holds import HoldStore, holds_path
 from sources.kube.informers import ClusterWatch, ObjectChange
+from sources.kube.listing import named
 from sources.kube.reflector import Reflector
-from sources.kube.related import named
 
 _LOG: Final = logging.getLogger("descheduler.undoing")
 _LOOK_EVERY: Final = 2.0

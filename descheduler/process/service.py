@@ -171,7 +171,7 @@ class Process:
         COLLECTOR.set_aside()  # what has been loaded so far is long-lived, so garbage collection need not scan it
 
         controllers = self._start_controllers(parts.plans)
-        supervise(CYCLES_TASK, parts.runner.loop, stop=stop, health=self.health, clock=self.setting.clock)
+        supervise(CYCLES_TASK, parts.runner.loop, stop=stop, health=self.health)
 
         _join(controllers)
         self.undo_unfinished()
@@ -280,7 +280,7 @@ class Process:
 
     def _thread(self, name: str, run: Callable[[threading.Event], None], *, stop: threading.Event) -> threading.Thread:
         """Return a thread that calls `run(stop)`, and calls it again after a crash."""
-        return supervised_thread(name, run, stop=stop, health=self.health, clock=self.setting.clock)
+        return supervised_thread(name, run, stop=stop, health=self.health)
 
     def _shut_down(self, plans: PlanService | None, threads: Iterable[threading.Thread]) -> None:
         """Join the stopping threads, release the Lease, and close the signal reader and the plan service."""

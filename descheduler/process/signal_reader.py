@@ -6,13 +6,13 @@ from descheduler.process.config import OpenSignals
 from policies.model.loading import LoadedPolicy
 from sources.kube.signal_store import ClusterSignalStore
 from sources.signals.factory import keeps_reader
-from sources.signals.reader import Inventory, OpenReader
+from sources.signals.reader import Inventory, SignalReader
 from sources.signals.stores import StoringReader
 
 
 class _Opened(NamedTuple):
     loaded: LoadedPolicy
-    reader: OpenReader
+    reader: SignalReader
 
 
 class SignalReaderCache:
@@ -25,12 +25,12 @@ class SignalReaderCache:
         self._inventory = Inventory()
 
     @property
-    def current(self) -> OpenReader | None:
+    def current(self) -> SignalReader | None:
         """The reader that is open, if any."""
         opened = self._opened  # read once, since the cycle's thread may close it meanwhile
         return None if opened is None else opened.reader
 
-    def reader_for(self, loaded: LoadedPolicy, inventory: Inventory) -> OpenReader:
+    def reader_for(self, loaded: LoadedPolicy, inventory: Inventory) -> SignalReader:
         """Return the policy's signal reader. A new policy gets a new one, unless that would lose a history."""
         self._inventory = inventory
         opened = self._opened

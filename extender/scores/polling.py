@@ -28,7 +28,7 @@ from sources.metrics_server.past import UsagePast
 from sources.runtime import Clock, Health, supervised_thread
 from sources.signals.factory import open_load, open_signals
 from sources.signals.node_copies import NodeChanges
-from sources.signals.reader import InventoryProvider, OpenReader, QueryErrorLog
+from sources.signals.reader import InventoryProvider, QueryErrorLog, SignalReader
 from sources.signals.slack import SlackPoller
 from sources.workers import START_UP_FACTOR, Worker, WorkerHandle
 
@@ -311,7 +311,7 @@ def _from_prometheus(opening: SignalSourceConfig) -> Sources:
     return _with_slacks((SubprocessSignalReader if apart else open_signals)(opening.policy, opening.inventory), opening)
 
 
-def _with_slacks(reading: OpenReader | SubprocessSignalReader, opening: SignalSourceConfig) -> Sources:
+def _with_slacks(reading: SignalReader | SubprocessSignalReader, opening: SignalSourceConfig) -> Sources:
     if not opening.wants_slack:
         return Sources(signals=reading, close=reading.close)
     folder = SlackPoller(
@@ -328,5 +328,5 @@ def _with_slacks(reading: OpenReader | SubprocessSignalReader, opening: SignalSo
         stop.set()
         reading.close()
 
-    supervised_thread("slacks", folder.run, stop=stop, health=opening.health, clock=opening.clock).start()
+    supervised_thread("slacks", folder.run, stop=stop, health=opening.health).start()
     return Sources(signals=reading, slacks=folder, close=close)

@@ -15,7 +15,7 @@ from policies.model.loading import load
 from policies.values.cluster import Node
 from policies.values.signals import SignalHistory
 from sources.signals.factory import open_signals
-from sources.signals.reader import Inventory, InventoryProvider, OpenReader
+from sources.signals.reader import Inventory, InventoryProvider, SignalReader
 from sources.signals.stores import ParentStore, StoringReader
 from sources.workers import ParentLine, parent_connection
 
@@ -24,7 +24,7 @@ class ReadServer:
     """Answers read requests with a reader of the nodes that they have told of."""
 
     def __init__(
-        self, open_reader: Callable[[InventoryProvider], OpenReader], *, parent: ParentLine | None = None
+        self, open_reader: Callable[[InventoryProvider], SignalReader], *, parent: ParentLine | None = None
     ) -> None:
         self._parent = parent
         self._nodes: Mapping[str, Node] = {}

@@ -297,7 +297,6 @@ class TimedApi:
         return answer
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
-        """Open a watch and yield its events, as described in `KubeApi.stream`."""
         return self._api.stream(path, query=query, timeout=timeout)
 
 

@@ -127,23 +127,6 @@ def _body(response: urllib3.BaseHTTPResponse) -> bytes:
         raise DecodeError(f"the body is not gzip: {problem}") from problem
 
 
-def open_stream(
-    pool: urllib3.PoolManager, call: PreparedApiRequest, timeout: urllib3.Timeout
-) -> urllib3.BaseHTTPResponse:
-    """Send a watch request and return the streaming response.
-
-    Raises:
-        Unreachable, Unanswered, StatusError: the request failed.
-    """
-    with _translate_errors(call):
-        response = _send(pool, call, timeout)
-        if response.status in _OK:
-            return response
-        payload = response.read()
-        response.release_conn()
-    raise _refusal(response, payload)
-
-
 def json_lines(response: urllib3.BaseHTTPResponse, call: PreparedApiRequest) -> Iterator[dict[str, Any]]:
     """Decode and yield each line of a streaming response as it arrives.
 
@@ -391,7 +374,6 @@ class KubeClient:
             response.close()
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
-        """Open a watch and yield its events, as described in `KubeApi.stream`."""
         patience = urllib3.Timeout(connect=min(timeout, _CONNECT_WITHIN), read=timeout)
         response, call = self._open(path, query, patience)
         self._streams.add(response)
@@ -415,7 +397,13 @@ class KubeClient:
     ) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:
         def once(link: _ApiSession) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:
             call = link.call("GET", path, query)
-            return open_stream(link.watches, call, patience), call
+            with _translate_errors(call):
+                response = _send(link.watches, call, patience)
+                if response.status in _OK:
+                    return response, call
+                payload = response.read()
+                response.release_conn()
+            raise _refusal(response, payload)
 
         return self._with_fresh_credentials(once, repeatable=True)
 

@@ -62,6 +62,7 @@ class ReplicaLease:
         self._replica = replica
         self._clock = clock
         self._word = word
+        self._path = leases_path(replica.namespace, replica.lease)
         self._written: Mapping[str, str | None] = {}
         self._renewed: float | None = None
         self._tried = -math.inf
@@ -100,11 +101,6 @@ class ReplicaLease:
             self._try_to_renew()
 
     def _due(self) -> bool:
-        """Return whether the Lease should be renewed now.
-
-        It is renewed at intervals. It is also renewed as soon as its annotations change, provided that the last
-        write succeeded.
-        """
         if self.due_in <= 0:
             return True
         return not self.trouble and self._word.words() != self._written
@@ -147,14 +143,15 @@ class ReplicaLease:
         """Delete the Lease so that no plan waits for this replica; if that fails, it soon expires."""
         self._renewed = None
         with suppress(ApiError):
-            self._api.request("DELETE", self._path(named=True), timeout=2.0)
+            self._api.request("DELETE", self._path, timeout=2.0)
 
     def _write(self, spec: dict[str, Any], words: Mapping[str, str | None]) -> ApiResponse:
         body = {"metadata": {"annotations": words}, "spec": spec}
         try:
-            return self._api.request("PATCH", self._path(named=True), body=body, content_type=MERGE_PATCH, timeout=2.0)
+            return self._api.request("PATCH", self._path, body=body, content_type=MERGE_PATCH, timeout=2.0)
         except NotFound:
-            return self._api.request("POST", self._path(named=False), body=self._new(spec, words), timeout=2.0)
+            lease = self._new(spec, words)
+            return self._api.request("POST", leases_path(self._replica.namespace), body=lease, timeout=2.0)
 
     def _new(self, spec: dict[str, Any], words: Mapping[str, str | None]) -> dict[str, Any]:
         metadata: dict[str, Any] = {
@@ -176,6 +173,3 @@ class ReplicaLease:
         except ApiError:
             return None
         return {"apiVersion": "v1", "kind": "Pod", "name": self._replica.name, "uid": pod["metadata"]["uid"]}
-
-    def _path(self, *, named: bool) -> str:
-        return leases_path(self._replica.namespace, self._replica.lease if named else None)

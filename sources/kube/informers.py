@@ -20,7 +20,7 @@ from sources.kube.listing import DESCHEDULER_KINDS, DecodedList, WatchedKind
 from sources.kube.reflector import OnChange, Reflector
 from sources.kube.refreshing import RefreshTarget, refresh
 from sources.kube.workloads import WorkloadResolver, assemble_cluster, workload_of
-from sources.runtime import Clock, Health, SystemClock, supervise
+from sources.runtime import Clock, Health, SystemClock, supervised_thread
 
 NOT_LISTED: Final = "not listed yet"  # the first list is under way, and has not failed
 _STALE_AFTER: Final = 150.0  # two and a half bookmark intervals; an older cache may be wrong
@@ -98,8 +98,8 @@ class ClusterWatch:
             self._start(reflector, stop)
 
     def _start(self, reflector: Reflector[Any], stop: threading.Event) -> None:
-        name = f"watch-{reflector.kind.name}"
-        thread = threading.Thread(target=self._run, args=(reflector, stop), name=name, daemon=True)
+        name = f"watch {reflector.kind.name}"
+        thread = supervised_thread(name, reflector.run, stop=stop, health=self._settings.health)
         thread.start()
         self._threads.append(thread)
 
@@ -241,15 +241,6 @@ class ClusterWatch:
     def _find(self, kind: str, key: str) -> Any:  # noqa: ANN401  # a value of the kind
         reflector = self._reflectors.get(kind)
         return None if reflector is None else reflector.get(key)
-
-    def _run(self, reflector: Reflector[Any], stop: threading.Event) -> None:
-        supervise(
-            f"watch {reflector.kind.name}",
-            lambda: reflector.run(stop),
-            stop=stop,
-            health=self._settings.health,
-            clock=self._settings.clock,
-        )
 
     def _notifier(self, kind: str) -> OnChange:
         def tell(before: Any, after: Any) -> None:  # noqa: ANN401  # values of the kind

@@ -347,13 +347,13 @@ def raw_pages(
         query = {**asked, "continue": str(token)}
 
 
-def list_raw(api: KubeApi, path: str, *, limit: int = 500, select: Mapping[str, str] | None = None) -> RawList:
+def list_raw(api: KubeApi, path: str, *, select: Mapping[str, str] | None = None) -> RawList:
     """Return a whole list as raw objects, restarting if the continue token expires.
 
     Raises:
         ApiError: a request failed; `Gone` after three attempts.
     """
-    pages = _retry_if_expired(lambda: list(raw_pages(api, path, limit=limit, select=select)))
+    pages = _retry_if_expired(lambda: list(raw_pages(api, path, select=select)))
     return RawList([raw for page in pages for raw in page.items], pages[-1].date, pages[-1].resource_version)
 
 
@@ -388,6 +388,29 @@ def list_kind[T](
     if where is None:
         return DecodedList(values={}, resource_version="")
     return _retry_if_expired(lambda: _collect(raw_pages(api, where, limit=kind.page, select=select), kind))
+
+
+class ObjectQuery(NamedTuple):
+    """A list of one kind, narrowed by namespace, field selector and label selector."""
+
+    kind: WatchedKind[Any]
+    namespace: str = ""
+    fields: str = ""
+    labels: str = ""
+
+    @property
+    def path(self) -> str | None:
+        """The API path of the namespaced list, or None for a cluster-wide query."""
+        group, _, plural = self.kind.path.rpartition("/")
+        return f"{group}/namespaces/{self.namespace}/{plural}" if self.namespace else None
+
+    def read(self, api: KubeApi) -> DecodedList[Any]:
+        selectors = {"fieldSelector": self.fields, "labelSelector": self.labels}
+        return list_kind(api, self.kind, path=self.path, select={key: text for key, text in selectors.items() if text})
+
+
+def named(kind: WatchedKind[Any], name: str, namespace: str = "") -> ObjectQuery:
+    return ObjectQuery(kind, namespace, f"metadata.name={name}")
 
 
 def list_first_page[T](api: KubeApi, kind: WatchedKind[T], *, limit: int, select: Mapping[str, str]) -> DecodedList[T]:

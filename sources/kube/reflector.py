@@ -224,7 +224,7 @@ class Reflector[T]:
         for key in gone:
             self._drop(key)
         self._clear_skipped(self.skipped.keys() - odd)
-        self._mark_fresh()
+        self._alive_at = self._clock.monotonic()
         self.synced = True
         self.problem = ""
 
@@ -264,11 +264,8 @@ class Reflector[T]:
         elif kind == "DELETED":
             self._forget(raw)
         self._version = version
-        self._mark_fresh()
-        self.problem = ""
-
-    def _mark_fresh(self) -> None:
         self._alive_at = self._clock.monotonic()
+        self.problem = ""
 
     def _take(self, raw: _Raw, *, skip_unchanged: bool = False) -> str | None:
         try:

@@ -6,21 +6,20 @@ the pods on the destination. If the pod has volumes, it also means its Persisten
 VolumeAttachments. If it has DRA devices, it means their templates and the destination's ResourceSlices.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, fields
 from functools import partial
-from itertools import chain
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from policies.values import cluster
-from policies.values.cluster import Node, Pdb, WorkloadRef
+from policies.values.cluster import Node, WorkloadRef
 from policies.values.devices import ResourceSlice
 from policies.values.index import ClusterIndex, occupied_node
 from policies.values.indexer import as_indexer, index_by
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import TEMPLATE_HASH
-from policies.values.volumes import ATTACHMENTS, Claim, CsiNode
+from policies.values.volumes import ATTACHMENTS, CsiNode
 from policies.values.workload_kinds import JOB, REPLICA_SET, traits_of
 from sources.kube.api import KubeApi
 from sources.kube.decode.controllers import PodController
@@ -36,8 +35,9 @@ from sources.kube.listing import (
     REPLICA_SETS,
     RESOURCE_SLICES,
     VOLUME_ATTACHMENTS,
+    ObjectQuery,
     WatchedKind,
-    list_kind,
+    named,
 )
 from sources.kube.workloads import Stores
 
@@ -56,25 +56,11 @@ class RefreshTarget:
     destination: str | None = None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class _PartialList:
-    """A request for some of the objects of one kind.
+class _PartialList(NamedTuple):
+    """A request for some objects of one kind. Of the known objects, `covers` returns those that its answer replaces."""
 
-    `covers` selects the cached objects that the response replaces. All of them are `among` those that an index finds.
-    """
-
-    kind: WatchedKind[Any]
-    select: Mapping[str, str]
-    covers: Callable[[Any], bool]
-    namespace: str | None = None
-    among: Callable[[Mapping[str, Any]], Mapping[str, Any]] = lambda objects: objects
-
-    @property
-    def path(self) -> str:
-        if self.namespace is None:
-            return self.kind.path
-        group, _, plural = self.kind.path.rpartition("/")
-        return f"{group}/namespaces/{self.namespace}/{plural}"
+    query: ObjectQuery
+    covers: Callable[[Mapping[str, Any]], Iterable[str]] = iter  # their keys; by default, all
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -94,12 +80,13 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
     fresh: dict[str, Mapping[str, Any]] = dict(stores)
     skipped: dict[str, dict[str, str]] = {}
     read: dict[str, dict[str, Any]] = {}
-    for part in _parts(fresh, focus):
-        kind = part.kind.name
-        listed = list_kind(api, part.kind, path=part.path, select=part.select)
-        known = chain(part.among(stores.get(kind, {})).items(), read.setdefault(kind, {}).items())
-        read[kind] |= {**dict.fromkeys(key for key, stored in known if stored and part.covers(stored)), **listed.values}
-        if part.kind is not PODS:  # those are many to copy, and no later request depends on them
+    for query, covers in _parts(fresh, focus):
+        kind = query.kind.name
+        listed = query.read(api)
+        just_read = {key: found for key, found in read.setdefault(kind, {}).items() if found is not None}
+        replaced = (*covers(stores.get(kind, {})), *covers(just_read))
+        read[kind] |= dict.fromkeys(replaced) | listed.values
+        if query.kind is not PODS:  # those are many to copy, and no later request depends on them
             fresh[kind] = with_changes(stores.get(kind, {}), read[kind])
         skipped.setdefault(kind, {}).update(listed.skipped)
     fresh[PODS.name] = with_changes(stores.get(PODS.name, {}), read[PODS.name])
@@ -129,42 +116,46 @@ def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
     Later requests depend on the results of earlier ones, which the caller adds to `stores`.
     """
     pod = focus.pod
-    for name in dict.fromkeys(filter(None, (pod.node, focus.destination))):
-        yield _PartialList(
-            kind=NODES, select={"fieldSelector": f"metadata.name={name}"}, covers=_named(name), among=_only(name)
-        )
+    destination = focus.destination
+    for name in dict.fromkeys(filter(None, (pod.node, destination))):
+        yield _by_name(NODES, name)
     yield from _controllers(focus)
-    yield _PartialList(kind=PDBS, select={}, covers=_in_namespace(pod.namespace), namespace=pod.namespace)
+    yield _in_namespace(PDBS, pod.namespace)
     yield _siblings(stores, pod)
     for name in pod.claims:
-        select = {"fieldSelector": f"metadata.name={name}"}
-        yield _PartialList(kind=CLAIMS, select=select, covers=_claimed(pod.namespace, name), namespace=pod.namespace)
-    if focus.destination is not None and (pod.claims or pod.disks):
-        select = {"fieldSelector": f"metadata.name={focus.destination}"}
-        yield _PartialList(kind=CSI_NODES, select=select, covers=_named(focus.destination))
-        yield _PartialList(kind=CSI_DRIVERS, select={}, covers=_any)
-        if _has_attach_limits(focus.destination, stores):
+        yield _by_name(CLAIMS, name, pod.namespace)
+    if destination is not None and (pod.claims or pod.disks):
+        yield _by_name(CSI_NODES, destination)
+        yield _PartialList(ObjectQuery(CSI_DRIVERS))
+        if _has_attach_limits(destination, stores):
             # The API selects them by name only: those of one node cannot be asked for.
-            yield _PartialList(kind=VOLUME_ATTACHMENTS, select={}, covers=_any)
+            yield _PartialList(ObjectQuery(VOLUME_ATTACHMENTS))
     if pod.devices and CLAIM_TEMPLATES.name in stores and RESOURCE_SLICES.name in stores:
-        yield from _devices(focus)
-    if focus.destination is not None:
-        select = {"fieldSelector": f"spec.nodeName={focus.destination}"}
-        covers = _on(focus.destination)
-        among = _group(_node, focus.destination)
-        yield _PartialList(kind=PODS, select=select, covers=covers, among=among)
+        # The destination's claims cannot be asked for, but a new pod there is counted by its template.
+        yield _in_namespace(CLAIM_TEMPLATES, pod.namespace)
+        if destination is not None:
+            yield _on_node(RESOURCE_SLICES, destination)
+    if destination is not None:
+        yield _on_node(PODS, destination)
 
 
-def _devices(focus: RefreshTarget) -> Iterator[_PartialList]:
-    """The destination's claims cannot be asked for, but a new pod there is counted by its template."""
-    namespace = focus.pod.namespace
+def _by_name(kind: WatchedKind[Any], name: str, namespace: str = "") -> _PartialList:
+    key = f"{namespace}/{name}" if namespace else name
+    return _PartialList(named(kind, name, namespace), lambda _: [key])
 
-    def among(templates: Mapping[str, Any]) -> Mapping[str, Any]:
-        return {key: template for key, template in templates.items() if key.startswith(f"{namespace}/")}
 
-    yield _PartialList(kind=CLAIM_TEMPLATES, select={}, covers=_any, namespace=namespace, among=among)
-    if node := focus.destination:
-        yield _PartialList(kind=RESOURCE_SLICES, select={"fieldSelector": f"spec.nodeName={node}"}, covers=_on(node))
+def _in_namespace(kind: WatchedKind[Any], namespace: str) -> _PartialList:
+    prefix = f"{namespace}/"
+    return _PartialList(ObjectQuery(kind, namespace), lambda known: (key for key in known if key.startswith(prefix)))
+
+
+def _on_node(kind: WatchedKind[Any], node: str) -> _PartialList:
+    query = ObjectQuery(kind, fields=f"spec.nodeName={node}")
+    return _PartialList(query, lambda known: index_by(known, _node).get(node, {}))
+
+
+def _node(placed: Pod | ResourceSlice) -> str | None:
+    return placed.node
 
 
 def _has_attach_limits(node: str, stores: Stores) -> bool:
@@ -186,16 +177,9 @@ def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
     known += [] if workload is None or workload in known else [workload]
     for ref in known:
         if ref.kind in _BY_KIND:
-            select = {"fieldSelector": f"metadata.name={ref.name}"}
-            yield _PartialList(
-                kind=_BY_KIND[ref.kind],
-                select=select,
-                covers=_is(ref),
-                namespace=namespace,
-                among=_only(f"{namespace}/{ref.name}"),
-            )
+            yield _by_name(_BY_KIND[ref.kind], ref.name, namespace)
         elif traits_of(owner) is REPLICA_SET:
-            yield _PartialList(kind=REPLICA_SETS, select={}, covers=_made_in(namespace), namespace=namespace)
+            yield _in_namespace(REPLICA_SETS, namespace)
 
 
 def _siblings(stores: Stores, pod: Pod) -> _PartialList:
@@ -205,10 +189,8 @@ def _siblings(stores: Stores, pod: Pod) -> _PartialList:
     controllers add labels later.
     """
     selector = sibling_selector(stores, pod)
-    select = {"labelSelector": selector_query(selector)} if selector.requirements else {}
-    covers = _selected(pod.namespace, selector)
-    among = partial(_labelled, pod.namespace, selector)
-    return _PartialList(kind=PODS, select=select, covers=covers, namespace=pod.namespace, among=among)
+    query = ObjectQuery(PODS, pod.namespace, labels=selector_query(selector))
+    return _PartialList(query, partial(_selected, pod.namespace, selector))
 
 
 def sibling_selector(stores: Stores, pod: Pod) -> LabelSelector:
@@ -243,57 +225,13 @@ def _requirement_query(requirement: Requirement) -> str:
             return key
 
 
-def _group(key: Callable[[Pod], str | None], value: str) -> Callable[[Mapping[str, Pod]], Mapping[str, Pod]]:
-    return lambda pods: index_by(pods, key).get(value, {})
-
-
-def _node(pod: Pod) -> str | None:
-    return pod.node
-
-
-def _labelled(namespace: str, selector: LabelSelector, pods: Mapping[str, Pod]) -> Mapping[str, Pod]:
-    """Return at least the pods that a selector matches."""
+def _selected(namespace: str, selector: LabelSelector, pods: Mapping[str, Pod]) -> list[str]:
+    """Return the UIDs of the pods that a selector matches. The indexes spare a look at all others."""
     groups = ClusterIndex(cluster.Cluster(now=0.0, pods=pods), ()).by_labels.tagged(selector.needed() or [namespace])
     others = index_by(pods, _namespace_if_on_no_node).get(namespace, {})
-    in_namespace = {uid: pods[uid] for group in groups if group.example.namespace == namespace for uid in group.pods}
-    return {**others, **in_namespace}
+    on_nodes = (uid for group in groups if group.example.namespace == namespace for uid in group.pods)
+    return [uid for uid in (*others, *on_nodes) if selector.matches(pods[uid].labels)]
 
 
 def _namespace_if_on_no_node(pod: Pod) -> str | None:
     return None if occupied_node(pod) else pod.namespace
-
-
-def _only(key: str) -> Callable[[Mapping[str, Any]], Mapping[str, Any]]:
-    return lambda objects: {key: objects[key]} if key in objects else {}
-
-
-def _named(name: str) -> Callable[[Node | CsiNode], bool]:
-    return lambda node: node.name == name
-
-
-def _in_namespace(namespace: str) -> Callable[[Pdb], bool]:
-    return lambda pdb: pdb.namespace == namespace
-
-
-def _is(ref: WorkloadRef) -> Callable[[PodController], bool]:
-    return lambda controller: controller.workload.ref.name == ref.name and controller.workload.ref == ref
-
-
-def _made_in(namespace: str) -> Callable[[PodController], bool]:
-    return lambda controller: controller.workload.ref.namespace == namespace
-
-
-def _claimed(namespace: str, name: str) -> Callable[[Claim], bool]:
-    return lambda claim: (claim.namespace, claim.name) == (namespace, name)
-
-
-def _on(node: str) -> Callable[[Pod | ResourceSlice], bool]:
-    return lambda placed: placed.node == node
-
-
-def _any(_one: object) -> bool:
-    return True
-
-
-def _selected(namespace: str, selector: LabelSelector) -> Callable[[Pod], bool]:
-    return lambda pod: pod.namespace == namespace and selector.matches(pod.labels)

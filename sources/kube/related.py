@@ -2,35 +2,16 @@
 
 from collections.abc import Collection, Iterable, Iterator
 from concurrent.futures import Executor
-from typing import Any, NamedTuple
+from typing import Any
 
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.pods import Pod
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 from sources.kube import listing
 from sources.kube.api import KubeApi, ServerTime, StatusError, TimedApi, Unauthorized
-from sources.kube.listing import CONTROLLERS, DecodedList, WatchedKind, list_kind
+from sources.kube.listing import CONTROLLERS, DecodedList, ObjectQuery, named
 from sources.kube.refreshing import selector_query, sibling_selector
 from sources.kube.workloads import assemble_cluster
-
-
-class ObjectQuery(NamedTuple):
-    """A list of one kind, narrowed by namespace, field selector and label selector."""
-
-    kind: WatchedKind[Any]
-    namespace: str = ""
-    fields: str = ""
-    labels: str = ""
-
-    @property
-    def path(self) -> str | None:
-        """The API path of the namespaced list, or None for a cluster-wide query."""
-        group, _, plural = self.kind.path.rpartition("/")
-        return f"{group}/namespaces/{self.namespace}/{plural}" if self.namespace else None
-
-
-def named(kind: WatchedKind[Any], name: str, namespace: str = "") -> ObjectQuery:
-    return ObjectQuery(kind, namespace, f"metadata.name={name}")
 
 
 class RelatedObjects:
@@ -126,11 +107,8 @@ class RelatedObjects:
         self.read([*_controllers(owned), *(ObjectQuery(listing.REPLICA_SETS, ref.namespace) for ref in others)])
 
     def _list(self, query: ObjectQuery) -> DecodedList[Any] | str:
-        select = {
-            name: text for name, text in (("fieldSelector", query.fields), ("labelSelector", query.labels)) if text
-        }
         try:
-            return list_kind(self._api, query.kind, path=query.path, select=select)
+            return query.read(self._api)
         except Unauthorized:
             raise
         except StatusError as error:

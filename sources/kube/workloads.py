@@ -259,7 +259,8 @@ def _replicas(pods: Iterable[Pod], find: Find, workloads: Container[WorkloadRef]
             entry = known[id(pod.owner)] = ref, replica_test(pod.owner, ref, find)
         if entry[1](pod):
             found[pod.uid] = entry[0]
-            if speaks_for_siblings(pod):
+            # A pod speaks for its siblings unless the test could depend on its name, or on its not being Ready.
+            if pod.ready and not traits_of(pod.owner).ordered:
                 proven[id(pod.owner)] = pod.labels, pod.namespace, entry[0]
     return found
 
@@ -470,27 +471,19 @@ def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]
     `find` looks up a controller by kind and key.
     """
     if traits_of(owner).owns_no_replicas:
-        return _never
+        return lambda _: False
     if owner.kind not in cluster.LISTS_OF:
-        return _always
+        return lambda _: True
     controller: PodController | None = find(cluster.LISTS_OF[owner.kind], f"{ref.namespace}/{owner.name}")
     above: PodController | None = None
     if (kind := traits_of(ref)).through is not None:
         above = find(kind.resource, f"{ref.namespace}/{ref.name}")
     if controller is None:
         # The watch may not show a new ReplicaSet yet; by the time its pods are Ready, it has been deleted instead.
-        return _always if above is None else lambda pod: not pod.ready
+        return lambda pod: above is None or not pod.ready
     if not _is_live(controller, owner) or (above is not None and not _is_live(above, controller.owner)):
-        return _never
+        return lambda _: False
     return _selected_by(controller)
-
-
-def speaks_for_siblings(replica: Pod) -> bool:
-    """Return whether it follows from one replica that all pods with the same owner and labels are replicas.
-
-    It does not if the test could have depended on the pod's name, or on its not being Ready.
-    """
-    return replica.ready and replica.owner is not None and not traits_of(replica.owner).ordered
 
 
 def _is_live(controller: PodController, reference: Owner | None) -> bool:
@@ -517,11 +510,3 @@ def _selected_by(controller: PodController) -> Callable[[Pod], bool]:
         return name == ref.name and ordinal.isdecimal()
 
     return test
-
-
-def _always(_pod: Pod) -> bool:
-    return True
-
-
-def _never(_pod: Pod) -> bool:
-    return False

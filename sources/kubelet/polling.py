@@ -4,26 +4,16 @@ import time
 from collections.abc import Callable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass
-from typing import Final, Protocol
+from typing import Final
 
 from policies.values.cluster import Node
 from sources.kube.api import ApiError
-from sources.kubelet.client import Endpoint, KubeletError
+from sources.kubelet.client import Endpoint, KubeletClient, KubeletError
 from sources.kubelet.summary import Summary
 
 _PARALLEL: Final = 32
 _RETRIES_AT_ONCE: Final = 8
 _RELIST_AFTER: Final = 60.0  # seconds, while a kubelet fails: its port may have changed
-
-
-class SummarySource(Protocol):
-    """Reads one kubelet, as `KubeletClient` does."""
-
-    def summary(self, endpoint: Endpoint) -> tuple[Summary, float]:
-        """Return a summary and its age in seconds, or raise `KubeletError`."""
-        ...
-
-    def close(self) -> None: ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -43,7 +33,7 @@ class KubeletPoller:
     """
 
     def __init__(
-        self, source: SummarySource, list_endpoints: Callable[[], Mapping[str, Endpoint]], *, timeout: float
+        self, source: KubeletClient, list_endpoints: Callable[[], Mapping[str, Endpoint]], *, timeout: float
     ) -> None:
         self.errors: dict[str, str] = {}
         self._source = source

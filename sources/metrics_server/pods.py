@@ -25,15 +25,8 @@ _MOST_REQUESTS: Final = 300
 _REQUESTS_WITHIN: Final = 30.0  # seconds
 
 
-@dataclass(frozen=True, slots=True)
-class PodUsage:
-    """What all containers of a pod use, by resource, in cores and bytes."""
-
-    amounts: Mapping[str, float]
-
-
-def read_pod_usage(api: KubeApi, pod: Pod) -> PodUsage | None:
-    """Return one pod's latest sample, or None if it has none yet.
+def read_pod_usage(api: KubeApi, pod: Pod) -> dict[str, float] | None:
+    """Return the cores and bytes that a pod uses, by resource, or None if it has no sample yet.
 
     Raises:
         ApiError, MalformedObject: the sample cannot be read.
@@ -45,12 +38,12 @@ def read_pod_usage(api: KubeApi, pod: Pod) -> PodUsage | None:
         return None
 
 
-def _pod_usage(raw: Mapping[str, Any]) -> PodUsage:
+def _pod_usage(raw: Mapping[str, Any]) -> dict[str, float]:
     totals = defaultdict[str, float](float)
     for container in raw["containers"]:
         for resource, quantity in container["usage"].items():
             totals[resource] += float(parse_quantity(quantity))
-    return PodUsage(dict(totals))
+    return dict(totals)
 
 
 def _keys(names: Iterable[str]) -> NDArray[np.int64]:

@@ -21,7 +21,7 @@ import urllib3
 from prometheus_api_client.exceptions import MetricValueConversionError, PrometheusApiClientException
 from prometheus_api_client.prometheus_connect import PrometheusConnect
 from requests.adapters import HTTPAdapter
-from requests.auth import AuthBase, HTTPBasicAuth
+from requests.auth import HTTPBasicAuth
 from urllib3.exceptions import HTTPError, InsecureRequestWarning, InvalidHeader
 from urllib3.exceptions import TimeoutError as LibraryTimeoutError
 from urllib3.util.retry import Retry
@@ -31,7 +31,6 @@ from policies.model.signals import Prometheus
 from sources import deadlines
 from sources.connections import accept_like_go, http_date
 from sources.progress import PROGRESS
-from sources.prometheus import responses
 from sources.prometheus.cloud import CloudAuth
 from sources.prometheus.columns import ColumnarSeries, decode_columns
 from sources.prometheus.responses import (
@@ -46,6 +45,7 @@ from sources.prometheus.responses import (
     Span,
     matrix,
     vector,
+    without_annotations,
 )
 from sources.prometheus.usage import METER, QueryUsage
 from sources.runtime import COLLECTOR, Clock, SystemClock
@@ -78,7 +78,7 @@ class PrometheusSource:
     """A thread-safe client for instant and range queries against one Prometheus server."""
 
     def __init__(self, settings: Prometheus, *, clock: Clock | None = None) -> None:
-        self.url = _with_scheme(settings.url)
+        self.url = (settings.url if "://" in settings.url else f"http://{settings.url}").rstrip("/")
         self._seconds = settings.timeout
         # Whether the server takes the parameter `stats`; None until it has answered. Google bills no samples.
         self._takes_stats = False if settings.cloud_auth == "google" else None
@@ -86,7 +86,7 @@ class PrometheusSource:
         self._client = PrometheusConnect(
             self.url,
             session=self._session,
-            auth=_auth(settings),  # type: ignore[arg-type]  # handed to requests, which takes any AuthBase
+            auth=_auth(settings),  # type: ignore[arg-type]  # handed to requests, which takes any callable
             headers=dict(settings.headers),
             retry=_NO_RETRY,
         )
@@ -161,7 +161,7 @@ class PrometheusSource:
             raise self._transport_error(problem) from problem
         except _MALFORMED_RESPONSE_ERRORS as problem:
             raise AnswerMalformed(
-                f"{self.url} did not return a Prometheus response: {_describe_exception(problem)}"
+                f"{self.url} did not return a Prometheus response: {type(problem).__name__}: {problem}"
             ) from problem
         finally:
             PROGRESS.note()
@@ -251,54 +251,33 @@ def _decoded(body: bytes, *, ranged: bool) -> object:
     """
     with _DECODING, COLLECTOR.paused():
         series = decode_columns(body, "matrix" if ranged else "vector")
-        answer = responses.decode(body) if series is None else {"data": {"result": series}}
+        answer = orjson.loads(body) if series is None else {"data": {"result": series}}
     require_complete(answer)
     return answer
 
 
 def require_complete(answer: object) -> None:
-    """Raise `AnswerPartial` if a decoded response says that series are missing."""
-    missing = _missing(answer)
-    if missing is not None:
-        raise AnswerPartial(f"some series are missing: {missing}")
-
-
-def _missing(answer: object) -> str | None:
-    """Return why a response is partial, or None if it is complete.
+    """Raise `AnswerPartial` if a decoded response says that series are missing.
 
     Thanos and Prometheus report this in warnings, whereas a VictoriaMetrics cluster sets `isPartial`.
     """
     if not isinstance(answer, dict):
-        return None
-    warnings = responses.without_annotations(map(str, answer.get("warnings") or ()))
-    if warnings:
-        return "; ".join(warnings)[:_SHOWN]
-    return "the server set isPartial in its response" if answer.get("isPartial") is True else None
+        return
+    if warnings := without_annotations(map(str, answer.get("warnings") or ())):
+        raise AnswerPartial(f"some series are missing: {'; '.join(warnings)[:_SHOWN]}")
+    if answer.get("isPartial") is True:
+        raise AnswerPartial("some series are missing: the server set isPartial in its response")
 
 
-class _TokenFile(AuthBase):
-    """A bearer token that is read for each request, so that a rotated token takes effect at once."""
-
-    def __init__(self, file: str) -> None:
-        self._file = file
-
-    def __call__(self, request: requests.PreparedRequest) -> requests.PreparedRequest:
-        request.headers["Authorization"] = f"Bearer {_secret(read_token, self._file)}"
-        return request
+def _with_token(file: str, request: requests.PreparedRequest) -> requests.PreparedRequest:
+    request.headers["Authorization"] = f"Bearer {_secret(read_token, file)}"
+    return request
 
 
-class _PasswordFile(AuthBase):
-    """A user name with a password that is read for each request."""
-
-    def __init__(self, username: str, file: str) -> None:
-        self._username = username
-        self._file = file
-
-    def __call__(self, request: requests.PreparedRequest) -> requests.PreparedRequest:
-        secret = _secret(read_secret, self._file)
-        # Pass bytes: requests would encode strings as Latin-1, which Prometheus does not expect.
-        HTTPBasicAuth(self._username.encode(), secret.encode())(request)  # sets the header
-        return request
+def _with_password(username: str, file: str, request: requests.PreparedRequest) -> requests.PreparedRequest:
+    # Pass bytes: requests would encode strings as Latin-1, which Prometheus does not expect.
+    HTTPBasicAuth(username.encode(), _secret(read_secret, file).encode())(request)  # sets the header
+    return request
 
 
 def _secret(read: Callable[[Path], str], file: str) -> str:
@@ -310,11 +289,12 @@ def _secret(read: Callable[[Path], str], file: str) -> str:
         raise SourceUnreachable(str(problem)) from problem
 
 
-def _auth(settings: Prometheus) -> AuthBase | None:
+def _auth(settings: Prometheus) -> Callable[[requests.PreparedRequest], requests.PreparedRequest] | None:
+    """Return what adds credentials to a request. Files are read each time, so that a rotation takes effect at once."""
     if settings.bearer_token_file is not None:
-        return _TokenFile(settings.bearer_token_file)
+        return partial(_with_token, settings.bearer_token_file)
     if settings.basic_auth is not None:
-        return _PasswordFile(settings.basic_auth.username, settings.basic_auth.password_file)
+        return partial(_with_password, settings.basic_auth.username, settings.basic_auth.password_file)
     return None if settings.cloud_auth is None else CloudAuth(settings)
 
 
@@ -363,10 +343,6 @@ def _system_authorities() -> str | Literal[True]:
     return paths.cafile or paths.capath or True
 
 
-def _with_scheme(url: str) -> str:
-    return (url if "://" in url else f"http://{url}").rstrip("/")
-
-
 def _reason(response: requests.Response) -> str:
     """Return Prometheus' error message, or the start of the body if the response has none."""
     if response.is_redirect:
@@ -396,7 +372,3 @@ def _cause(wrapped: list[BaseException]) -> str:
     """Return the operating system's error message without the libraries' wrappers."""
     told = [exception for exception in wrapped if isinstance(exception, OSError) and exception.strerror]
     return str(told[-1].strerror if told else wrapped[-1])
-
-
-def _describe_exception(problem: Exception) -> str:
-    return f"{type(problem).__name__}: {problem}"

@@ -1,6 +1,6 @@
 """Decode typical Prometheus responses directly into arrays, without keeping an object per series or sample.
 
-Whatever else a server may send (histograms, a partial response) is left to `responses.decode`.
+Whatever else a server may send (histograms, a partial response) is left to `responses.py`.
 """
 
 from collections import UserList

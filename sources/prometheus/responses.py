@@ -10,12 +10,9 @@ QueryError
 
 import json
 import re
-from array import array
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
-
-import orjson
 
 from policies.values.signals import Floats
 
@@ -97,13 +94,6 @@ class Span:
     step: float
 
 
-class PackedSamples(NamedTuple):
-    """Times and values of one series."""
-
-    times: array[float] | Floats
-    values: array[float] | Floats
-
-
 def label_name(name: str) -> str:
     """Write a label's name as PromQL needs it. A name such as `k8s.node.name` must be quoted."""
     return name if name.isascii() and name.isidentifier() else json.dumps(name, ensure_ascii=False)
@@ -164,33 +154,13 @@ def _native_bounds(raw: Mapping[str, Any]) -> list[float] | None:
         return None
 
 
-def compact(answer: object) -> object:
-    """Pack the numeric samples of a decoded matrix into arrays, in place.
-
-    60,000 samples take 12 MB as JSON pairs and 1 MB packed.
-    """
-    for raw in _series(answer):
-        if isinstance(raw.get("values"), list):
-            raw["values"] = _packed(raw["values"])
-    return answer
-
-
-def _packed(pairs: list[Any]) -> PackedSamples | list[Any]:
-    try:
-        return PackedSamples(
-            array("d", [float(at) for at, _ in pairs]), array("d", [float(value) for _, value in pairs])
-        )
-    except TypeError, ValueError:
-        return pairs
-
-
 def _range_series(raw: Mapping[str, Any]) -> Series:
-    samples = raw.get("values")
-    if isinstance(samples, list):
-        samples = _packed(samples)
-    if isinstance(samples, PackedSamples):
-        return Series(raw["metric"], samples.times, samples.values)
-    return Series(raw["metric"], fault=_fault(raw))
+    try:
+        times = [float(at) for at, _ in raw["values"]]
+        values = [float(value) for _, value in raw["values"]]
+    except KeyError, TypeError, ValueError:
+        return Series(raw["metric"], fault=_fault(raw))
+    return Series(raw["metric"], times, values)
 
 
 def _fault(raw: Mapping[str, Any]) -> str:
@@ -198,18 +168,3 @@ def _fault(raw: Mapping[str, Any]) -> str:
         return "holds native histograms, not numbers"
     seen = {key: value for key, value in raw.items() if key != "metric"}
     return f"holds {str(seen)[:80]}, not numbers"
-
-
-def decode(body: bytes) -> object:
-    """Decode any response body, packing the samples of each series into arrays.
-
-    Raises:
-        ValueError: it is not JSON.
-    """
-    return compact(orjson.loads(body))
-
-
-def _series(answer: object) -> list[dict[str, Any]]:
-    data = answer.get("data") if isinstance(answer, dict) else None
-    result = data.get("result") if isinstance(data, dict) else None
-    return [raw for raw in result if isinstance(raw, dict)] if isinstance(result, list) else []

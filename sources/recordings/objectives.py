@@ -13,8 +13,8 @@ from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.values.signals import Floats
 from sources.prometheus.responses import QueryError, Series
 from sources.recordings.format import digest_of
-from sources.signals.grids import tabulate
-from sources.signals.objectives.latency_readings import RANGE, VALUE, Reading, latency_of, rows_of
+from sources.signals.grids import rows_of, tabulate
+from sources.signals.objectives.latency_readings import RANGE, VALUE, Reading, latency_of
 from sources.signals.prometheus.resolvers import NameResolvers
 from sources.signals.queries import slo_name
 from sources.signals.reader import Inventory

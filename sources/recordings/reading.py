@@ -106,7 +106,7 @@ def read_recording(path: Path, *, whole: bool = False) -> Recording:
 def _from_snapshot(content: bytes | Archive, path: Path, *, whole: bool) -> Recording:
     file = str(path)
     try:
-        saved = read_snapshot(path, whole=whole) if path.is_dir() else snapshot_in(content, path, whole=whole)
+        saved = read_snapshot(path, whole=whole) if path.is_dir() else snapshot_in(content, path, whole=whole)[0]
     except SnapshotErrors as errors:
         first = SnapshotProblem(file, "", "neither a recording (no header line) nor a valid snapshot")
         raise SnapshotErrors([first, *errors.flaws]) from errors

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from threading import Event
-from typing import Final, Protocol
+from typing import Final
 
 import numpy as np
 import orjson
@@ -28,6 +28,7 @@ from policies.values.signals import Floats, Grid
 from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.listing import list_kind, records_of
 from sources.kube.workloads import ScaleReader
+from sources.output_files import write_whole
 from sources.prometheus.responses import QueryError, SourceTimedOut, SourceUnreachable, Span
 from sources.recordings.format import (
     HistoryLine,
@@ -50,7 +51,7 @@ from sources.signals.prometheus.scrape_intervals import ScrapeIntervals
 from sources.signals.queries import ThreadedQueryRunner, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
 from sources.snapshots.masking import mask, name_masker
-from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
+from sources.snapshots.snapshot import ADAPTER, Snapshot, document
 
 _STEPS_PER_QUERY: Final = 60  # about the range that a descheduler cycle asks for
 _LONGEST_WAIT: Final = 300.0  # seconds; the source has a timeout of its own
@@ -63,20 +64,6 @@ class RecordingTooLargeError(Exception):
 
 class NoSignalsError(Exception):
     """Every query failed at the start, so nothing was written."""
-
-
-class SignalSampler(Protocol):
-    """Evaluates the queries of one policy."""
-
-    policy: Policy
-
-    def rate_windows(self, at: float) -> Mapping[str, float]:
-        """Measure the rate windows by query name, and use them from now on."""
-        ...
-
-    def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
-        """Return a query's values by object, NaN where there is none; raise `QueryError` if it fails."""
-        ...
 
 
 class PrometheusSampler:
@@ -168,6 +155,10 @@ class MetricsServerSampler:
             sizes = np.array([self._inventory.nodes[name].allocatable[resource] for name in grid.objects])
             return replace(grid, values=grid.values * sizes[:, None])
         return grid
+
+
+type SignalSampler = PrometheusSampler | MetricsServerSampler
+"""Evaluates the queries of one policy. `sample` has NaN where there is no value, and raises `QueryError`."""
 
 
 @dataclass(kw_only=True)
@@ -409,7 +400,7 @@ class ClusterRecorder:
             with self.path.open("ab") as file:
                 file.write(content)
         else:
-            write_private(content, self.path)
+            write_whole(content, self.path, private=True)
         self.size += len(content)
 
     def _warn_once(self, subject: str, cause: str) -> None:

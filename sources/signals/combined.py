@@ -16,8 +16,8 @@ from sources.signals.objectives.latency_readings import in_force, only_sensitive
 from sources.signals.prometheus.fail_fast import FailFastSource
 from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.prometheus.reader import PrometheusReader, QuerySource
-from sources.signals.reader import Inventory, InventoryProvider, NewestSampleReader, OpenReader, PodPressureReader
-from sources.signals.stores import SignalStore, StoringReader
+from sources.signals.reader import Inventory, InventoryProvider, NewestSampleReader, PodPressureReader, SignalReader
+from sources.signals.stores import SignalStore
 
 SENSITIVE_NEEDS: Final = (
     "metrics-server has no CPU pressure, so `sensitive` needs signals.source: kubelet, "
@@ -31,7 +31,7 @@ class CombinedReader:
     def __init__(  # the last is for the simulator
         self,
         policy: Policy,
-        load: OpenReader,
+        load: SignalReader,
         source: QuerySource,
         inventory: InventoryProvider,
         *,
@@ -51,8 +51,6 @@ class CombinedReader:
 
     def keep_in(self, store: SignalStore) -> None:
         self._objectives.keep_in(store)
-        if isinstance(self._load, StoringReader):
-            self._load.keep_in(store)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return load and objectives. Prometheus evaluates at multiples of the step, so up to a step earlier."""
@@ -106,14 +104,12 @@ class CombinedReader:
         return self._load.traces(resource, at, span=span)
 
     def clusters(self, resources: Iterable[str], at: float) -> str | None:
-        """Return a message if the load includes that of other clusters."""
         return self._load.clusters(resources, at)
 
     def workloads(self, resource: str, at: float) -> Grid:
         return self._load.workloads(resource, at)
 
     def use_history(self, resource: str, at: float) -> UseHistory:
-        """Return the workloads' past usage per replica."""
         return self._load.use_history(resource, at)
 
     def failures(self) -> dict[str, str]:

@@ -16,7 +16,7 @@ from sources.signals.metrics_server_history import KeptUsageReader
 from sources.signals.prometheus.large_clusters import SparingSource
 from sources.signals.prometheus.narrowing import NarrowingReader
 from sources.signals.prometheus.retrying import RetryingSource
-from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.reader import InventoryProvider, SignalReader
 from sources.signals.unmeasured import EmptyReader
 
 _OUTSIDE: Final = "the kubelets are read only from a pod of Bayplan; no kubeconfig is used for them"
@@ -29,7 +29,7 @@ def open_signals(
     api: KubeApi | None = None,
     clock: Clock | None = None,
     past: UsagePast | None = None,
-) -> OpenReader:
+) -> SignalReader:
     """Create a reader as `open_load` does. If that has no objectives, they are read from Prometheus beside it."""
     load = open_load(policy, inventory, api=api, clock=clock, past=past)
     if policy.signals.source == "prometheus" or not policy.reads_prometheus or isinstance(load, EmptyReader):
@@ -45,7 +45,7 @@ def open_load(
     api: KubeApi | None = None,
     clock: Clock | None = None,
     past: UsagePast | None = None,
-) -> OpenReader:
+) -> SignalReader:
     """Create a reader for the policy's signal source, without querying it yet.
 
     Each read calls `inventory` to get the current nodes and pods. A process passes the same `past` for each of its

@@ -7,17 +7,17 @@ To identify an object, the labels named by the policy are tried in order. The pr
 standalone cAdvisor are always tried last.
 """
 
-from array import array
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain
-from typing import Final, NamedTuple, Protocol, cast
+from typing import Final, NamedTuple, cast
 
 import numpy as np
 from numpy.typing import NDArray
 
 from policies.values.cluster import Node
+from policies.values.grouping import group_by
 from policies.values.messages import RemarkCause, with_cause
 from policies.values.signals import Floats, Freshness, Grid, States
 from sources.prometheus.columns import ColumnarSeries, Columns
@@ -32,28 +32,6 @@ Labels = Mapping[str, str]
 type Flags = NDArray[np.bool_]
 type Counts = NDArray[np.int64]
 type _Parts = Sequence[Sequence[float] | Floats]
-_PACKED: Final = frozenset({array, np.ndarray})
-
-
-class NameResolver(Protocol):
-    """Resolves a series' labels to the name of the object that it measures."""
-
-    @property
-    def what(self) -> str:
-        """The kind of object: `node`, `pod` or `workload`."""
-        ...
-
-    @property
-    def labels(self) -> tuple[str, ...]:
-        """The labels that may identify the object, in order of precedence."""
-        ...
-
-    def known(self, labels: Labels) -> str | None:
-        """Return the name of the object that the labels identify.
-
-        Returns `UNKNOWN_OBJECT` if that object does not exist, and None if the labels identify no object.
-        """
-        ...
 
 
 class NodeNameResolver:
@@ -85,45 +63,36 @@ class NodeNameResolver:
         return found
 
 
-class PodNameResolver:
-    """Resolves a series' labels to a pod's `namespace/name`.
+class NamespacedResolver:
+    """Resolves pods or workloads to `namespace/name`, taking each part from the first of its labels that is set.
 
-    If `live` is None, pods are not checked for existence.
+    If `live` is None, they are not checked for existence.
     """
 
-    what = "pod"
-
-    def __init__(self, live: Container[str] | None, *, namespaces: Iterable[str], pods: Iterable[str]) -> None:
+    def __init__(
+        self, what: str, live: Container[str] | None, *, namespaces: Iterable[str], names: Iterable[str]
+    ) -> None:
+        self.what = what
         self._live = live
         self._namespaces = (*namespaces, CADVISOR_NAMESPACE)
-        self._pods = (*pods, _CADVISOR_POD)
-        self.labels = (*self._namespaces, *self._pods)
+        self._names = (*names, _CADVISOR_POD) if what == "pod" else tuple(names)
+        self.labels = (*self._namespaces, *self._names)
 
     def known(self, labels: Labels) -> str | None:
-        """Return the pod's name, or `UNKNOWN_OBJECT` if it is gone: series outlive their pods by several minutes."""
+        """Return the name, or `UNKNOWN_OBJECT` if it is gone: series outlive their pods by several minutes."""
         namespace = _first(labels, self._namespaces)
-        pod = _first(labels, self._pods)
-        if not namespace or not pod:
+        name = _first(labels, self._names)
+        if not namespace or not name:
             return None
-        name = f"{namespace}/{pod}"
-        return name if self._live is None or name in self._live else UNKNOWN_OBJECT
+        key = f"{namespace}/{name}"
+        return key if self._live is None or key in self._live else UNKNOWN_OBJECT
 
 
-class WorkloadNameResolver:
-    """Resolves workloads to `namespace/name`, without checking that they exist."""
+type NameResolver = NodeNameResolver | NamespacedResolver
+"""Finds the node, pod or workload (`what`) that a series measures, by its `labels` in order of precedence.
 
-    what = "workload"
-
-    def __init__(self, *, namespaces: Iterable[str], workloads: Iterable[str]) -> None:
-        self._namespaces = (*namespaces, CADVISOR_NAMESPACE)
-        self._workloads = tuple(workloads)
-        self.labels = (*self._namespaces, *self._workloads)
-
-    def known(self, labels: Labels) -> str | None:
-        """Return `namespace/name`, taking each part from the first candidate label that is set."""
-        namespace = _first(labels, self._namespaces)
-        workload = _first(labels, self._workloads)
-        return f"{namespace}/{workload}" if namespace and workload else None
+`known` returns `UNKNOWN_OBJECT` if that object does not exist, and None if the labels identify no object.
+"""
 
 
 def without_port(value: str) -> str:
@@ -214,30 +183,6 @@ class Ages:
     stale_after: float
 
 
-class _Rows:
-    """Series grouped by the object that they measure.
-
-    `of` maps each object to its series. Most objects have just one.
-    """
-
-    def __init__(self, resolver: NameResolver) -> None:
-        self.resolver = resolver
-        self.of: dict[str, list[Series]] = {}
-        self.faults: list[str] = []
-        self.nameless: list[Series] = []
-        self.foreign: list[Series] = []
-        self.total = 0
-
-    def add(self, name: str | None, series: Series) -> None:
-        self.total += 1
-        if not name:
-            (self.nameless if name is None else self.foreign).append(series)
-            return
-        if series.fault is not None:
-            self.faults.append(f"{series} of {self.resolver.what} {name} {series.fault}")
-        self.of.setdefault(name, []).append(series)
-
-
 class _Objects(NamedTuple):
     """The objects that a list of series refers to.
 
@@ -299,21 +244,24 @@ def tabulate(
     return _tabulate_irregular(listed, resolver, times, merge=merge)
 
 
-def _tabulate_irregular(series: Iterable[Series], resolver: NameResolver, times: Floats, *, merge: bool) -> SampleTable:
+def _tabulate_irregular(answer: Sequence[Series], resolver: NameResolver, times: Floats, *, merge: bool) -> SampleTable:
     """Tabulate series when some have no object, share an object or have no numeric values."""
-    rows = _Rows(resolver)
-    for single_series in series:
-        rows.add(resolver.known(single_series.labels), single_series)
-    row_of = np.array([at for at, group in enumerate(rows.of.values()) for _ in group], np.int64)
-    values, counts = _cells(row_of, _columns_of([*chain.from_iterable(rows.of.values())]), times=times)
+    groups = group_by(answer, lambda series: resolver.known(series.labels))
+    by_object = {name: group for name, group in groups.items() if name}
+    row_of = np.array([row for row, group in enumerate(by_object.values()) for _ in group], np.int64)
+    values, counts = _cells(row_of, _columns_of([*chain.from_iterable(by_object.values())]), times=times)
     if merge:
         counts = np.minimum(counts, 1)
-    _note_doubles(rows, counts)
+    faults = []
+    for (name, group), most in zip(by_object.items(), counts.max(axis=1, initial=0).tolist(), strict=True):
+        faults += [f"{series} of {resolver.what} {name} {series.fault}" for series in group if series.fault]
+        if most > 1:
+            faults.append(f"{group[0]} and {group[1]} both refer to {resolver.what} {name}")
     return SampleTable(
-        objects=tuple(rows.of),
+        objects=tuple(by_object),
         values=np.where(counts == 1, values, np.nan),
         present=counts == 1,
-        trouble=_trouble(rows),
+        trouble=_trouble(groups, faults, resolver, total=len(answer)),
     )
 
 
@@ -344,7 +292,7 @@ def _cells(row_of: Counts, series: Columns, *, times: Floats) -> tuple[Floats, C
 
 def _joined(parts: _Parts) -> Floats:
     """Concatenate many short rows, with a fast path for arrays."""
-    if parts and _PACKED.issuperset(map(type, parts)):
+    if set(map(type, parts)) == {np.ndarray}:
         return np.concatenate(cast("Sequence[Floats]", parts))
     return np.fromiter(chain.from_iterable(parts), np.float64)
 
@@ -356,13 +304,6 @@ def _time_columns(moments: Floats, times: Floats) -> Counts:
     return np.asarray(np.rint((moments - times[0]) / (times[1] - times[0])), np.int64)
 
 
-def _note_doubles(rows: _Rows, counts: Counts) -> None:
-    doubled = set(np.nonzero(counts > 1)[0].tolist())
-    for at, (name, group) in enumerate(rows.of.items()):
-        if at in doubled:
-            rows.faults.append(f"{group[0]} and {group[1]} both refer to {rows.resolver.what} {name}")
-
-
 def grid_of(table: SampleTable, ages: Ages | None) -> Grid:
     """Build a grid that marks each value as fresh, stale, NaN or missing.
 
@@ -372,26 +313,29 @@ def grid_of(table: SampleTable, ages: Ages | None) -> Grid:
     states: States = np.full(shape, Freshness.MISSING, np.uint8)
     states[table.present] = Freshness.NAN
     finite = table.present & np.isfinite(table.values)
-    age = np.full(shape, np.nan) if ages is None else _aligned(ages, table)
+    age = np.full(shape, np.nan) if ages is None else _aligned(ages.table, table)
     old = np.zeros(shape, np.bool_) if ages is None else ~(np.abs(age) <= ages.stale_after)
     states[finite] = Freshness.FRESH
     states[finite & old] = Freshness.STALE
     return Grid.of(table.objects, values=table.values, states=states, ages=age, verified=ages is not None)
 
 
-def _aligned(ages: Ages, table: SampleTable) -> Floats:
+def _aligned(ages: SampleTable | None, table: SampleTable) -> Floats:
     """Return the ages in the row order of the values, with NaN for unknown ages."""
-    if ages.table is not None and ages.table.objects == table.objects:
-        return np.where(np.isfinite(ages.table.values), ages.table.values, np.nan)
-    found = np.full(table.values.shape, np.nan)
-    if ages.table is None or not ages.table.objects:
-        return found
-    row = {name: at for at, name in enumerate(ages.table.objects)}
-    pairs = [(at, row[name]) for at, name in enumerate(table.objects) if name in row]
-    if pairs:
-        ours, theirs = zip(*pairs, strict=True)
-        found[list(ours)] = ages.table.values[list(theirs)]
+    if ages is None or not ages.objects:
+        return np.full(table.values.shape, np.nan)
+    found = ages.values
+    if ages.objects != table.objects:
+        found = rows_of(table.objects, {name: row for row, name in enumerate(ages.objects)}, found)
     return np.where(np.isfinite(found), found, np.nan)
+
+
+def rows_of(objects: Iterable[str], row: Mapping[str, int], values: Floats) -> Floats:
+    """Return the rows of some objects, with NaN for those that have none."""
+    rows = np.array([row.get(name, -1) for name in objects], np.intp)
+    found = np.full((len(rows), *values.shape[1:]), np.nan)
+    found[rows >= 0] = values[rows[rows >= 0]]
+    return found
 
 
 def align_to_step(at: float, step: float) -> float:
@@ -400,25 +344,21 @@ def align_to_step(at: float, step: float) -> float:
     return round(at * 1000) // pace * pace / 1000
 
 
-def _trouble(rows: _Rows) -> str | None:
+def _trouble(
+    groups: Mapping[str | None, Sequence[Series]], faults: Sequence[str], resolver: NameResolver, *, total: int
+) -> str | None:
     """Describe unusable series. Series of unknown nodes are reported only if no series matches a known node."""
-    problems = [_counted(rows.faults)] if rows.faults else []
-    what = rows.resolver.what
-    labels = ", ".join(rows.resolver.labels)
-    if rows.nameless:
+    checked = f"labels checked: {', '.join(resolver.labels)}"
+    if resolver.what == "node" and groups.keys() == {UNKNOWN_OBJECT}:
+        example = groups[UNKNOWN_OBJECT][0]
+        why = f"none of {total} series matches a node of this cluster (example: {example}; {checked})"
+        return with_cause(why, RemarkCause.FOREIGN_SERIES)
+    problems = []
+    if faults:
+        problems.append(faults[0] + (f", and {len(faults) - 1} more" if faults[1:] else ""))
+    if nameless := groups.get(None):
         problems.append(
-            f"{len(rows.nameless)} of {rows.total} series do not identify their {what} "
-            f"(example: {rows.nameless[0]}; labels checked: {labels})"
+            f"{len(nameless)} of {total} series do not identify their {resolver.what} "
+            f"(example: {nameless[0]}; {checked})"
         )
-    elif what == "node" and rows.foreign and not rows.of:
-        problems.append(
-            f"none of {rows.total} series matches a node of this cluster "
-            f"(example: {rows.foreign[0]}; labels checked: {labels})"
-        )
-        return with_cause("; ".join(problems), RemarkCause.FOREIGN_SERIES)
     return "; ".join(problems) or None
-
-
-def _counted(faults: list[str]) -> str:
-    more = len(faults) - 1
-    return faults[0] + (f", and {more} more" if more else "")

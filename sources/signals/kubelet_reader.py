@@ -34,12 +34,12 @@ from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistor
 from sources.kubelet.polling import Answer, KubeletPoller
 from sources.kubelet.rates import WORKING_SET, Rates, RateWindow
 from sources.kubelet.summary import CPU_PRESSURE, CPU_USAGE, IO_PRESSURE
+from sources.signals.grids import rows_of
 from sources.signals.history import HistoryCache
 from sources.signals.objectives.latency_readings import (
     in_force,
     only_sensitive,
     pressure_reading,
-    rows_of,
     with_readings,
 )
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog

@@ -62,6 +62,10 @@ class SignalReader(Protocol):
         """Return the last error of each query that gave nothing usable, by query name (`cpu.node`)."""
         ...
 
+    def close(self) -> None:
+        """Release threads and connections; the reader cannot be used afterwards."""
+        ...
+
 
 @runtime_checkable
 class NewestSampleReader(Protocol):
@@ -90,14 +94,6 @@ class PodPressureReader(Protocol):
 
     def pod_pressure(self, at: float, *, span: float, limited: Collection[str] = ()) -> Traces:
         """Return the past CPU pressure of the inventory's pods, and the throttling of the `limited`, where known."""
-        ...
-
-
-class OpenReader(SignalReader, Protocol):
-    """A reader that holds threads and connections."""
-
-    def close(self) -> None:
-        """Release threads and connections; the reader cannot be used afterwards."""
         ...
 
 

@@ -12,7 +12,6 @@ import logging
 import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from functools import partial
 from itertools import batched, chain
 from typing import Any, Final
 
@@ -33,7 +32,6 @@ _LOOKS_EVERY: Final = 1.0  # while it rests
 _DECODING: Final = 10.0  # seconds allowed for decoding: 150,000 series take 2
 Place = tuple[str, float | None] | tuple[str, float | None, str]  # node, since when samples count, workload
 Key = tuple[int, str]
-_Windows = Callable[[], Mapping[str, float] | None]
 
 
 class SlackPoller:
@@ -49,25 +47,24 @@ class SlackPoller:
         pods: Callable[[], Iterable[Pod]],
         *,
         clock: Clock | None = None,
-        decoding: float = _DECODING,
         by_workload: bool = False,
         start_worker: Callable[[str], WorkerHandle] = Worker,
-        windows: _Windows = lambda: None,
+        windows: Callable[[], Mapping[str, float] | None] = lambda: None,
         rests: Callable[[], bool] = lambda: False,
     ) -> None:
         self._rests = rests
         self._by_workload = by_workload
         self._slos = polled_slos(policy, by_workload=by_workload)
         self._policy = policy
-        self._timeout = 2 * policy.signals.prometheus.timeout + decoding
+        self._timeout = 2 * policy.signals.prometheus.timeout + _DECODING
         self._pods = pods
         self._clock = clock or SystemClock()
         self._reaches = [slo_matcher(slo, policy) for slo in self._slos]
         self._troubles = QueryErrorLog()
-        self._open_child = partial(
-            _SlackProcess, policy, start_worker, timeout=self._timeout, by_workload=by_workload, windows=windows
-        )
-        self._child: _SlackProcess | None = None
+        self._windows = windows
+        self._start_worker = start_worker
+        self._child: WorkerHandle | None = None
+        self._sent: Mapping[Key, Place] = {}  # what the child knows
         self._newest = NO_SLACKS
         self._took = 0.0
         self._answered_at = -float("inf")
@@ -103,8 +100,7 @@ class SlackPoller:
         """Poll the worker once. If it fails, shut it down and keep the previous result."""
         began = self._clock.monotonic()
         try:
-            self._child = self._child or self._open_child()
-            answer = self._child.ask(self._places(), at=self._clock.now())
+            answer = self._ask_child()
         except OSError as error:
             self._end_child()
             self._troubles.tell("slack folding", f"the worker failed and will be restarted: {error}")
@@ -116,6 +112,19 @@ class SlackPoller:
         self._answered_at = self._clock.monotonic()
         self._took = self._answered_at - began
         self._troubles.replace(answer["failures"])
+
+    def _ask_child(self) -> Any:  # noqa: ANN401  # the child's answer
+        """Start the child if there is none, send the changed placements, and return the result."""
+        settings: list[object] = []
+        if self._child is None:
+            settings.append({"policy": dump(self._policy), "byWorkload": self._by_workload})
+            self._child = self._start_worker("sources.signals.slack_worker")
+            self._sent = {}
+        places = self._places()
+        request = {"fold": self._clock.now(), "windows": self._windows()}
+        messages = chain(settings, placement_messages(self._sent, places), [request])
+        self._sent = places
+        return self._child.request(messages, timeout=self._timeout * (START_UP_FACTOR if settings else 1))
 
     def _places(self) -> dict[Key, Place]:
         """Return the node of each pod covered by an objective, and the time from which its samples count.
@@ -142,44 +151,8 @@ class SlackPoller:
 
     def _end_child(self) -> None:
         if self._child is not None:
-            self._child.end()
+            self._child.close()
             self._child = None
-
-
-class _SlackProcess:
-    """A handle on the slack worker process. It remembers which node the worker believes each pod is on."""
-
-    def __init__(
-        self,
-        policy: Policy,
-        start_worker: Callable[[str], WorkerHandle],
-        *,
-        timeout: float,
-        by_workload: bool,
-        windows: _Windows,
-    ) -> None:
-        self._windows = windows
-        self._timeout = timeout
-        self._settings = [{"policy": dump(policy), "byWorkload": by_workload}]  # sent with the first request
-        self._sent: dict[Key, Place] = {}
-        self._worker = start_worker("sources.signals.slack_worker")
-
-    def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the child's answer
-        """Send the changed placements and return the result.
-
-        Raises:
-            WorkerError: the worker exited or timed out.
-        """
-        messages = chain(
-            self._settings, placement_messages(self._sent, places), [{"fold": at, "windows": self._windows()}]
-        )
-        result = self._worker.request(messages, timeout=self._timeout * (START_UP_FACTOR if self._settings else 1))
-        self._settings = []
-        self._sent = dict(places)
-        return result
-
-    def end(self) -> None:
-        self._worker.close()
 
 
 def placement_messages(told: Mapping[Key, Place], places: Mapping[Key, Place]) -> Iterator[dict[str, Any]]:

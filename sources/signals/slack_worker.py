@@ -32,9 +32,8 @@ from sources.signals import queries
 from sources.signals.grids import (
     Ages,
     NameResolver,
-    PodNameResolver,
+    NamespacedResolver,
     SampleTable,
-    WorkloadNameResolver,
     ages_of,
     grid_of,
     tabulate,
@@ -68,12 +67,6 @@ class SlackColumns:
 
     def __contains__(self, pod: object) -> bool:
         return pod in self._row
-
-    def __len__(self) -> int:
-        return len(self._row)
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._row)
 
     def place(self, pod: str, node: str, since: float | None, workload: str | None = None) -> None:
         """Add a pod or update its node.
@@ -235,10 +228,10 @@ class SlackAggregator:
         """
         name = queries.slo_name(slo.name)
         signals = self._signals
-        resolver: NameResolver = (
-            PodNameResolver(columns, namespaces=signals.namespace_label, pods=signals.pod_label)
+        resolver = (
+            NamespacedResolver("pod", columns, namespaces=signals.namespace_label, names=signals.pod_label)
             if slo.per == "pod"
-            else WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
+            else NamespacedResolver("workload", None, namespaces=signals.namespace_label, names=signals.workload_label)
         )
         ages = None
         if slo.age is not None:

@@ -28,7 +28,7 @@ from sources.snapshots.archives import Archive, read_or_open
 from sources.snapshots.coverage import SAVE_CLUSTER, describe_lost
 from sources.snapshots.from_objects import MalformedObjectsError, snapshot_from_objects
 from sources.snapshots.gathering import Gathered, gather
-from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, is_kubectl_output
+from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, field_at, is_kubectl_output, mappings_at
 from sources.snapshots.mixtures import describe_time_gap, drop_use_of_other_times, find_mixture
 from sources.snapshots.snapshot import ADAPTER, VERSION, Snapshot, SnapshotDocument, snapshot_of
 from sources.text_files import decode_text, describe_bad_byte
@@ -68,6 +68,7 @@ _JSON_EXPECTED: Final[Mapping[str, str]] = {
 _NEAR: Final = 20  # characters of the text that a message repeats
 
 DEEPEST: Final = 100  # no member of a snapshot is half as deep
+_TOO_DEEP: Final = "nested too deeply to be a snapshot"
 _SURROGATE: Final = re.compile("[\ud800-\udfff]")  # an escape can make one; no encoding can carry it
 _IDENTITY_FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
     "nodes": ("name",),
@@ -151,7 +152,7 @@ def shown(value: object) -> str:
     """Format a value for an error message, truncated if it is long."""
     if isinstance(value, dict | list):
         kind, part = ("an object", "field") if isinstance(value, dict) else ("a list", "item")
-        return f"{kind} with {len(value)} {part}{'' if len(value) == 1 else 's'}"
+        return f"{kind} with {format_count(len(value), part)}"
     text = repr(value)
     return text if len(text) <= _SHOWN else f"{text[:_SHOWN]}…"
 
@@ -183,11 +184,7 @@ def parse_snapshot_json(content: bytes, file: str) -> Any:  # noqa: ANN401  # wh
         message = f"expected {-LARGEST_AMOUNT} to {LARGEST_AMOUNT}, got a number with over 4300 digits"
         raise _refused(file, message) from cause
     except RecursionError as cause:
-        raise too_deep(file) from cause
-
-
-def too_deep(file: str) -> SnapshotErrors:
-    return _refused(file, "nested too deeply to be a snapshot")
+        raise _refused(file, _TOO_DEEP) from cause
 
 
 def _text(content: bytes, file: str) -> str:
@@ -215,8 +212,8 @@ def _syntax(error: json.JSONDecodeError) -> str:
     return f"{where}: expected {allowed}, got {shown(rest[:_NEAR])}"
 
 
-def _refused(file: str, message: str) -> SnapshotErrors:
-    return SnapshotErrors([SnapshotProblem(file, "", message)])
+def _refused(file: str, message: str, *, path: str = "") -> SnapshotErrors:
+    return SnapshotErrors([SnapshotProblem(file, path, message)])
 
 
 def read_snapshot(path: Path, *, whole: bool = False) -> Snapshot:
@@ -236,19 +233,11 @@ def read_snapshot_with_objects(path: Path, *, whole: bool = False) -> tuple[Snap
         content = read_or_open(path)
     except InputError as cause:
         raise _refused(str(path), str(cause)) from cause
-    return _parse_content(content, path, whole=whole)
+    return snapshot_in(content, path, whole=whole)
 
 
-def snapshot_in(content: bytes | Archive, path: Path, *, whole: bool = False) -> Snapshot:
-    """Parse the content of a file that is either a saved snapshot or kubectl's output.
-
-    Raises:
-        SnapshotErrors: it is neither; lists all errors.
-    """
-    return _parse_content(content, path, whole=whole)[0]
-
-
-def _parse_content(content: bytes | Archive, path: Path, *, whole: bool) -> tuple[Snapshot, ObjectsByKind]:
+def snapshot_in(content: bytes | Archive, path: Path, *, whole: bool) -> tuple[Snapshot, ObjectsByKind]:
+    """Do what `read_snapshot_with_objects` does, for a file that has been read or opened."""
     if isinstance(content, Archive) or is_kubectl_output(content):
         return read_kubectl_files([path], read=lambda _: content, whole=whole)  # a pipe cannot be read twice
     return parse_snapshot(content, file=str(path)), {}
@@ -342,11 +331,11 @@ def _flaws_beyond_types(content: bytes, file: str) -> list[SnapshotProblem]:
 def _check_head(given: object, file: str) -> None:
     """Reject a document of the wrong kind or version with one error instead of hundreds."""
     if not isinstance(given, dict):
-        raise SnapshotErrors([SnapshotProblem(file, "", f"expected a snapshot (a JSON object), got {shown(given)}")])
+        raise _refused(file, f"expected a snapshot (a JSON object), got {shown(given)}")
     for key, allowed in (("kind", "Snapshot"), ("version", VERSION)):
         if given.get(key) != allowed or isinstance(given[key], bool):
             seen = shown(given[key]) if key in given else "nothing"
-            raise SnapshotErrors([SnapshotProblem(file, key, f"expected {allowed!r}, got {seen}")])
+            raise _refused(file, f"expected {allowed!r}, got {seen}", path=key)
 
 
 def _invalid_values(given: object, file: str) -> Iterator[SnapshotProblem]:
@@ -355,7 +344,7 @@ def _invalid_values(given: object, file: str) -> Iterator[SnapshotProblem]:
     while left:
         at, value = left.pop()
         if len(at) > DEEPEST:
-            raise too_deep(file)
+            raise _refused(file, _TOO_DEEP)
         if isinstance(value, DictWithDuplicates):
             yield from (SnapshotProblem(file, path_text((*at, name)), "duplicate key") for name in value.names)
         if isinstance(value, dict):
@@ -400,8 +389,7 @@ def _negative(given: Mapping[str, object], file: str) -> Iterator[SnapshotProble
     if not isinstance(pods, list):
         return
     for at, pod in enumerate(pods):
-        requests = pod.get("requests") if isinstance(pod, dict) else None
-        amounts = requests.get("amounts") if isinstance(requests, dict) else None
+        amounts = field_at(pod, "requests", "amounts")
         if not isinstance(amounts, dict):
             continue
         for name, amount in amounts.items():
@@ -430,9 +418,7 @@ def _invalid_times(given: Mapping[str, object], file: str) -> Iterator[SnapshotP
 def _duplicate_objects(given: Mapping[str, object], file: str) -> Iterator[SnapshotProblem]:
     """Yield an error for each object that is listed more than once."""
     for member, keys in _IDENTITY_FIELDS.items():
-        listed = given.get(member)
-        objects = [raw for raw in listed if isinstance(raw, dict)] if isinstance(listed, list) else []
-        names = Counter("/".join(_name(raw.get(key)) for key in keys) for raw in objects)
+        names = Counter("/".join(_name(raw.get(key)) for key in keys) for raw in mappings_at(given, member))
         for name, count in names.items():
             if count > 1:
                 yield SnapshotProblem(file, member, f"{name} is listed {count} times")

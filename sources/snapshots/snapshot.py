@@ -181,15 +181,4 @@ def dump_snapshot(snapshot: Snapshot) -> bytes:
 
 def write_snapshot(snapshot: Snapshot, path: Path) -> None:
     """Write a snapshot, readable only by its owner because it names everything that runs in the cluster."""
-    write_private(dump_snapshot(snapshot), path)
-
-
-def write_private(content: bytes, path: Path) -> None:
-    """Replace a file atomically with one that only its owner can read.
-
-    If `path` is a symlink, its target is written.
-
-    Raises:
-        OSError: the file cannot be written; nothing is left behind then.
-    """
-    write_whole(content, path, private=True)
+    write_whole(dump_snapshot(snapshot), path, private=True)

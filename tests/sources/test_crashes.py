@@ -32,7 +32,7 @@ def supervise_for(seconds, task, health):
     failing = []
     health.clock.call_after(seconds, lambda: failing.extend(failing_tasks(health)))
     stop = SteppingEvent(health.clock, stop_at=health.clock.monotonic() + seconds + 1)
-    supervise("poll", task, stop=stop, health=health, clock=health.clock)
+    supervise("poll", task, stop=stop, health=health)
     return failing
 
 

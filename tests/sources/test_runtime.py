@@ -47,8 +47,8 @@ def fail() -> None:
 
 
 def run(task: Callable[[], None], *, times: int, clock: Clock | None = None) -> tuple[Impatient, Health]:
-    stop, health = Impatient(times), Health()
-    supervise("loading", task, stop=stop, health=health, clock=clock or ManualClock())
+    stop, health = Impatient(times), Health(clock or ManualClock())
+    supervise("loading", task, stop=stop, health=health)
     return stop, health
 
 

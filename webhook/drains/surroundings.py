@@ -19,7 +19,7 @@ from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, TimedOut
 from sources.kube.decode.fields import decode_checked
 from sources.kube.decode.objects import decode_cordoner, decode_node
-from sources.kube.related import ObjectQuery, named
+from sources.kube.listing import ObjectQuery, named
 from sources.runtime import Clock
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes

@@ -6,7 +6,6 @@ from typing import Any, Final
 
 from policies.values.devices import ClaimSpec, Device, DeviceClass, DeviceId, ResourceClaim, ResourceSlice, Selection
 from sources.kube.decode.fields import DecodeCache, unix_seconds_or_none
-from sources.kube.decode.objects import decode_device_class
 
 _Raw = Mapping[str, Any]
 # Any other field is refused, including those of later versions. Tolerations only widen the choice of devices.
@@ -17,7 +16,11 @@ _ATTRIBUTES: Final[DecodeCache[_Raw]] = DecodeCache(dict)  # most are the same o
 
 
 def decode_class(raw: _Raw) -> DeviceClass:
-    return DeviceClass(selectors=_selectors(raw.get("spec") or {}), resources=decode_device_class(raw))
+    """Decode a DeviceClass. Pods can request its devices by an implicit resource name, or by one that it declares."""
+    spec = raw.get("spec") or {}
+    implicit = f"deviceclass.resource.kubernetes.io/{raw['metadata']['name']}"
+    declared = spec.get("extendedResourceName")
+    return DeviceClass(selectors=_selectors(spec), resources=(implicit, intern(declared)) if declared else (implicit,))
 
 
 def _selectors(raw: _Raw) -> tuple[str, ...]:

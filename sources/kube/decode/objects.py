@@ -94,16 +94,6 @@ def _node_condition(raw: _Raw) -> NodeCondition:
     return NodeCondition(intern(raw["type"]), intern(raw["status"]), since)
 
 
-def decode_device_class(raw: _Raw) -> tuple[str, ...]:
-    """Return the resource names that pods can use to request devices of a DeviceClass.
-
-    Every class has an implicit name, and may also declare an `extendedResourceName`.
-    """
-    implicit = f"deviceclass.resource.kubernetes.io/{raw['metadata']['name']}"
-    declared = (raw.get("spec") or {}).get("extendedResourceName")
-    return (implicit, intern(declared)) if declared else (implicit,)
-
-
 def decode_namespace(raw: _Raw) -> Namespace:
     metadata = raw["metadata"]
     annotations = relevant_annotations(metadata.get("annotations"))

@@ -27,16 +27,16 @@ def decode_followed(stored: Mapping[str, Any]) -> Followed:
     """Read them. If they are missing or damaged, none is followed, and the sums stay."""
     try:
         return Followed(
-            at=_number(stored["at"]),
+            at=finite_number(stored["at"]),
             moves={name: _move(move) for name, move in stored["moves"].items()},
-            ended={key: _number(at) for key, at in stored["ended"].items()},
+            ended={key: finite_number(at) for key, at in stored["ended"].items()},
         )
     except ValueError, TypeError, KeyError, AttributeError, OverflowError:
         return Followed()
 
 
 def _move(stored: Mapping[str, Any]) -> FollowedMove:
-    at, settled_at, measured_at = map(_number, stored["times"])
+    at, settled_at, measured_at = map(finite_number, stored["times"])
     source, destination = map(str, stored["way"])
     return FollowedMove(
         at=at,
@@ -47,12 +47,12 @@ def _move(stored: Mapping[str, Any]) -> FollowedMove:
         pod=str(stored["pod"]),
         settled_at=settled_at,
         measured_at=measured_at,
-        use={name: PodUse(*map(_number, scores)) for name, scores in stored["use"].items()},
-        misses={name: Miss(str(resource), _number(load)) for name, (resource, load) in stored["misses"].items()},
+        use={name: PodUse(*map(finite_number, scores)) for name, scores in stored["use"].items()},
+        misses={name: Miss(str(resource), finite_number(load)) for name, (resource, load) in stored["misses"].items()},
     )
 
 
-def _number(stored: float) -> float:
+def finite_number(stored: float) -> float:
     if not math.isfinite(stored):
         raise ValueError(f"expected a finite number, got {stored}")
-    return stored
+    return float(stored)

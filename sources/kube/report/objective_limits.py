@@ -4,7 +4,6 @@ An older CRD would silently drop a field of the status, and the extender would t
 """
 
 import base64
-import math
 import zlib
 from collections.abc import Mapping
 from dataclasses import replace
@@ -13,6 +12,7 @@ from typing import Any, Final
 import orjson
 
 from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
+from sources.kube.report.followed_moves import finite_number
 
 TOLERANCES: Final = "bayplan.dev/tolerances"
 """On the DeschedulerReport: the load that each service tolerates."""
@@ -71,12 +71,12 @@ def decode_tolerances(report: Mapping[str, Any]) -> Tolerances:
     try:
         document = _unpacked(report)
         return Tolerances(
-            at=_number(document["at"]),
+            at=finite_number(document["at"]),
             services={name: _decode_service(service) for name, service in document["services"].items()},
             kinds={name: str(kind) for name, kind in document.get("kinds", {}).items()},
-            suspects={node: _number(until) for node, until in document["suspects"].items()},
-            slow_since={node: _number(since) for node, since in document["slowSince"].items()},
-            slow_for_one={node: _number(until) for node, until in document.get("slowForOne", {}).items()},
+            suspects={node: finite_number(until) for node, until in document["suspects"].items()},
+            slow_since={node: finite_number(since) for node, since in document["slowSince"].items()},
+            slow_for_one={node: finite_number(until) for node, until in document.get("slowForOne", {}).items()},
             cpu_anchors=_decode_anchors(document.get("cpuAnchors")),
         )
     except _UNREADABLE:
@@ -86,7 +86,7 @@ def decode_tolerances(report: Mapping[str, Any]) -> Tolerances:
 def decode_last_use(report: Mapping[str, Any]) -> dict[str, float]:
     """Return the nodes' CPU use at the last look, if the annotation holds it."""
     try:
-        return {node: _number(share) for node, share in _unpacked(report)["use"].items()}
+        return {node: finite_number(share) for node, share in _unpacked(report)["use"].items()}
     except _UNREADABLE:
         return {}
 
@@ -114,7 +114,7 @@ def _decode_anchors(stored: list[float] | None) -> tuple[float, float] | None:
     if stored is None:
         return None
     zero, full = stored
-    return _number(zero), _number(full)
+    return finite_number(zero), finite_number(full)
 
 
 def _decode_service(stored: Mapping[str, Any]) -> Service:
@@ -125,14 +125,8 @@ def _decode_service(stored: Mapping[str, Any]) -> Service:
         measured=measured,
         missing=missing,
         crowded=crowded,
-        tolerates=None if stored["tolerates"] is None else _number(stored["tolerates"]),
+        tolerates=None if stored["tolerates"] is None else finite_number(stored["tolerates"]),
         problem=str(stored["problem"]),
-        odd_since=None if stored.get("oddSince") is None else _number(stored["oddSince"]),
-        curve=tuple(CurvePoint(*map(_number, point)) for point in stored["curve"]),
+        odd_since=None if stored.get("oddSince") is None else finite_number(stored["oddSince"]),
+        curve=tuple(CurvePoint(*map(finite_number, point)) for point in stored["curve"]),
     )
-
-
-def _number(value: float) -> float:
-    if not math.isfinite(value):
-        raise ValueError(f"expected a finite number, got {value}")
-    return float(value)

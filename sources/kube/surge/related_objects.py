@@ -14,8 +14,8 @@ from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
 from sources.kube.decode.controllers import PodController
 from sources.kube.decode.fields import decode_checked, label_selector
+from sources.kube.listing import ObjectQuery, named
 from sources.kube.refreshing import selector_query
-from sources.kube.related import ObjectQuery, named
 from sources.kube.surge.quotas import quota_shortfall
 from sources.kube.workloads import assemble_cluster
 
@@ -53,7 +53,7 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
     network_policies = items("/apis/networking.k8s.io/v1", "networkpolicies")
     for raw in network_policies:
         selectors |= decode_checked(lambda policy: dict(_network_selectors(policy)), raw)
-    sets = listing.list_kind(api, listing.REPLICA_SETS, path=ObjectQuery(listing.REPLICA_SETS, namespace).path)
+    sets = ObjectQuery(listing.REPLICA_SETS, namespace).read(api)
     return Surroundings(
         selectors=selectors,
         controllers={
@@ -124,9 +124,8 @@ class MoveReader:
         stores: dict[str, dict[str, Any]] = {}
         unreadable: dict[str, str] = {}
         for query in self._queries(record, stores):
-            select = {"fieldSelector": query.fields} if query.fields else {"labelSelector": query.labels}
             try:
-                listed = listing.list_kind(self._api, query.kind, path=query.path, select=select)
+                listed = query.read(self._api)
             except ApiError as error:
                 unreadable[query.kind.name] = str(error)
                 break

@@ -12,8 +12,8 @@ from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, KubeApi
 from sources.kube.decode.fields import MalformedObject, decode_checked
 from sources.kube.decode.pods import controller_of, decode_pod
+from sources.kube.listing import named
 from sources.kube.refreshing import selector_query, sibling_selector
-from sources.kube.related import named
 
 _Raw = Mapping[str, Any]
 
@@ -32,8 +32,7 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     size, least = _read_size(api, pod, name)
     sets: Mapping[str, Any] = {}
     with suppress(Forbidden):
-        query = named(kind, name, pod.namespace)
-        sets = listing.list_kind(api, kind, path=query.path, select={"fieldSelector": query.fields}).values
+        sets = named(kind, name, pod.namespace).read(api).values
     for replica_set in sets.values():  # it may have been made anew, and would adopt the pod all the same
         pod = replace(pod, owner=Owner(REPLICA_SET.name, name, replica_set.workload.uid))
     labels = selector_query(sibling_selector({kind.name: sets}, pod)) or kind_by_hash(pod.labels).hash_label

@@ -19,7 +19,7 @@ from policies.objectives.latency_objectives import WorkloadObjective, WorkloadOb
 from policies.values.formatting import format_duration
 from policies.values.signals import Floats
 from sources.prometheus.responses import Series
-from sources.signals.grids import PodNameResolver, tabulate
+from sources.signals.grids import NamespacedResolver, rows_of, tabulate
 from sources.signals.objectives.buckets import EXACT, Bounds, is_well_within, proven_values
 from sources.signals.objectives.histogram_names import why_no_unit
 from sources.signals.objectives.histogram_search import HistogramFinder
@@ -38,7 +38,6 @@ from sources.signals.objectives.latency_readings import (
     latency_of,
     only_sensitive,
     pressure_reading,
-    rows_of,
     with_percentile,
 )
 from sources.signals.objectives.refining import refined, unproven
@@ -269,7 +268,7 @@ def _table(
     merge: bool = False,
 ) -> Floats:
     """Return a row for each pod of the workloads, in their order. `merge` is as in `tabulate`."""
-    resolver = PodNameResolver(None, namespaces=metric.labels[:1], pods=metric.labels[1:])
+    resolver = NamespacedResolver("pod", None, namespaces=metric.labels[:1], names=metric.labels[1:])
     table = tabulate(answer, resolver, times, merge=merge)
     row = {name: at for at, name in enumerate(table.objects)}
     return rows_of(

@@ -12,8 +12,8 @@ from policies.model.objectives import AVERAGED_OVER
 from policies.model.signals import Signals, samples_wanted
 from policies.objectives.latency_objectives import WorkloadObjective, WorkloadObjectives
 from policies.values.signals import Floats
-from sources.signals.grids import Flags
-from sources.signals.objectives.latency_readings import AGE, RANGE, VALUE, ObjectiveReader, Reading, latency_of, rows_of
+from sources.signals.grids import Flags, rows_of
+from sources.signals.objectives.latency_readings import AGE, RANGE, VALUE, ObjectiveReader, Reading, latency_of
 
 
 class _Known(NamedTuple):

@@ -1,7 +1,7 @@
 """What was measured for objectives in one line, whatever the source, and how it enters a `SignalHistory`."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
 
@@ -74,14 +74,6 @@ def with_percentile(objectives: WorkloadObjectives) -> dict[str, WorkloadObjecti
 def only_sensitive(objectives: WorkloadObjectives) -> dict[str, WorkloadObjective]:
     """Return the objectives in force that CPU pressure measures."""
     return {name: workload for name, workload in objectives.items() if not latency_of(workload).percentile}
-
-
-def rows_of(pods: Iterable[str], row: Mapping[str, int], values: Floats) -> Floats:
-    """Return the rows of some pods, with NaN for those that have none."""
-    rows = np.array([row.get(pod, -1) for pod in pods], np.intp)
-    found = np.full((len(rows), *values.shape[1:]), np.nan)
-    found[rows >= 0] = values[rows[rows >= 0]]
-    return found
 
 
 def pressure_reading(

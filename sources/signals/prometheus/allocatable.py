@@ -8,6 +8,7 @@ import numpy as np
 from policies.buoyancy.saturation import capacity
 from policies.values.cluster import Node
 from policies.values.signals import Freshness, Grid
+from sources.signals.grids import rows_of
 
 
 def share_of_allocatable(used: Grid, available: Grid | None, nodes: Mapping[str, Node], *, resource: str) -> Grid:
@@ -18,8 +19,7 @@ def share_of_allocatable(used: Grid, available: Grid | None, nodes: Mapping[str,
     allocatable = np.fromiter(sizes, np.float64, len(used.objects))[:, None]
     values = used.values
     if available is not None:
-        padded = np.vstack([available.values, np.full((1, values.shape[1]), np.nan)])
-        values = np.maximum(values, allocatable - padded[[available.row.get(name, -1) for name in used.objects]])
+        values = np.maximum(values, allocatable - rows_of(used.objects, available.row, available.values))
     values = values / allocatable
     states = np.where((used.states == Freshness.FRESH) & np.isnan(values), np.uint8(Freshness.MISSING), used.states)
     return replace(used, values=values, states=states)

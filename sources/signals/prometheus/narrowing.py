@@ -242,8 +242,7 @@ class NarrowingReader(ScreeningReader):
 
 def only_for(objects: Collection[str], ask: RunQuery, *, name: str, policy: Policy, inventory: Inventory) -> RunQuery:
     """Return a function that runs the named query, restricted to `objects` where possible."""
-    selection = _Selection(policy, inventory, name, objects)
-    return partial(selection.ask_in_batches, ask=ask) if selection.possible else ask
+    return partial(_Selection(policy, inventory, name, objects).ask_in_batches, ask=ask)
 
 
 class _Selection:
@@ -258,10 +257,6 @@ class _Selection:
         self._labels = [
             label for label in resolver.labels if label not in (*policy.signals.namespace_label, CADVISOR_NAMESPACE)
         ]
-
-    @property
-    def possible(self) -> bool:
-        return self._kind != "workload" and len(self._objects) <= self._most
 
     def narrow(self, query: str) -> str:
         """Return one restricted query, however long it is."""
@@ -282,12 +277,14 @@ class _Selection:
 
         With many nodes each request is costly and the whole query may time out, so one long query is tried first.
         """
-        if self.possible and not self._objects:
+        if self._kind == "workload" or len(self._objects) > self._most:
+            return ask(query)
+        if not self._objects:
             return []
-        if self.possible and len(self._nodes) >= _MANY_NODES and _preserved(query, frozenset(self._labels)):
+        if len(self._nodes) >= _MANY_NODES and _preserved(query, frozenset(self._labels)):
             with suppress_refusal(), suppress(SourceUnreachable):  # a proxy may also drop the connection
                 return ask(self._by_name(query))
-        if self.possible and (texts := _batches(query, self._labels, self._objects, self._pattern)):
+        if texts := _batches(query, self._labels, self._objects, self._pattern):
             with suppress_refusal(), ThreadPoolExecutor(_BATCHES_AT_ONCE, thread_name_prefix="batch") as pool:
                 return _distinct(pool.map(ask, texts) if len(texts) > 1 else map(ask, texts))
         return ask(query)

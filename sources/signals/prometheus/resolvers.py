@@ -2,7 +2,7 @@
 
 from policies.model.policy import Policy
 from sources.signals import queries
-from sources.signals.grids import NameResolver, NodeNameResolver, PodNameResolver, WorkloadNameResolver
+from sources.signals.grids import NameResolver, NamespacedResolver, NodeNameResolver
 from sources.signals.reader import Inventory
 
 
@@ -13,8 +13,12 @@ class NameResolvers:
         signals = policy.signals
         self.inventory = inventory
         self._nodes = nodes or NodeNameResolver(inventory.nodes, signals.node_label)
-        self._pods = PodNameResolver(inventory.pods, namespaces=signals.namespace_label, pods=signals.pod_label)
-        self._workloads = WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
+        self._pods = NamespacedResolver(
+            "pod", inventory.pods, namespaces=signals.namespace_label, names=signals.pod_label
+        )
+        self._workloads = NamespacedResolver(
+            "workload", None, namespaces=signals.namespace_label, names=signals.workload_label
+        )
         summed = (name for name, signal in signals.resources.items() if signal.node_per == "allocatable")
         self._summed = {f"{name}.{field}" for name in summed for field in ("node", "cache", "age")}
         self._by_workload = {queries.slo_name(slo.name) for slo in policy.slos if slo.per == "workload"}

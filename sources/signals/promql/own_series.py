@@ -5,7 +5,6 @@ Two Prometheus installations that scrape the same kubelets look like two cluster
 """
 
 import json
-import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
@@ -14,6 +13,7 @@ from policies.values.cluster import Cluster
 from policies.values.pods import live_pods
 from sources.prometheus.responses import QueryRefused, SourceTimedOut
 from sources.signals.grids import NodeNameResolver
+from sources.signals.promql.matchers import one_of
 from sources.signals.queries import CLUSTER_LABELS, SampleSource
 
 _OF_CADVISOR: Final = "container_cpu_usage_seconds_total"
@@ -115,5 +115,4 @@ def _own_values(seen: Sequence[_Sighting], label: str) -> tuple[set[str], str | 
 def _matcher(label: str, values: Collection[str]) -> str:
     if len(values) == 1:
         return f"{label}={json.dumps(min(values), ensure_ascii=False)}"
-    escaped = (re.sub(r"[][\\.+*?(){}|^$]", r"\\\g<0>", value) for value in sorted(values))
-    return f"{label}=~{json.dumps('|'.join(escaped), ensure_ascii=False)}"
+    return f"{label}=~{one_of(values)}"

@@ -109,7 +109,7 @@ def test_plan_attempts_that_crash_minutes_apart_keep_failing(site, process, monk
 
     failing = []
     site.clock.call_after(1590, lambda: failing.extend(process.health.failing()))
-    supervise("plans", attempt_after_five_minutes, stop=stop, health=process.health, clock=site.clock)
+    supervise("plans", attempt_after_five_minutes, stop=stop, health=process.health)
 
     (crash,) = failing
     assert crash.error.startswith("ZeroDivisionError in descheduler/plans/service.py")

@@ -58,7 +58,7 @@ class _Teams(RecommendedShop):
         self._listen()
 
     def relist(self, *names):
-        self.file._current = load(yaml.safe_dump(self.settings | {"enforce": [*names]}), file="policy.yaml")
+        self.file.current = load(yaml.safe_dump(self.settings | {"enforce": [*names]}), file="policy.yaml")
         if self.cluster.extender is not None:
             self.cluster.extender.service.use_policy(self.file.current)
 

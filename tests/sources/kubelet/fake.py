@@ -78,7 +78,7 @@ class FakeKubelet:
 
 
 class FakeKubelets(dict):
-    """Kubelets by name, as a `SummarySource`. Their samples are a second old."""
+    """Kubelets by name, in place of a `KubeletClient`. Their samples are a second old."""
 
     def __init__(self, *kubelets, now=START):
         super().__init__({one.name: one for one in kubelets})

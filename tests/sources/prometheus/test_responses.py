@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sources.prometheus.columns import decode_columns
-from sources.prometheus.responses import Series, compact, decode, format_series_labels, matrix, vector
+from sources.prometheus.responses import Series, format_series_labels, matrix, vector
 
 
 @pytest.mark.parametrize(
@@ -36,16 +36,8 @@ def test_range_series_without_numbers_says_so() -> None:
 
 
 @pytest.mark.parametrize("pairs", [[[1, "many"]], [[1]], [1], [[None, "1"]]], ids=["text", "short", "flat", "no time"])
-def test_range_series_with_anything_but_numbers_stays_as_it_came(pairs: list[Any]) -> None:
-    answer = {"data": {"result": [{"metric": {}, "values": pairs}]}}
-
-    assert compact(answer) == {"data": {"result": [{"metric": {}, "values": pairs}]}}
-    assert matrix(answer["data"]["result"])[0].fault == f"holds {{'values': {pairs}}}, not numbers"
-
-
-@pytest.mark.parametrize("answer", [None, [], {}, {"data": []}, {"data": {"result": 1}}, {"data": {"result": [1]}}])
-def test_answer_of_another_shape_is_not_touched(answer: object) -> None:
-    assert compact(answer) is answer
+def test_range_series_with_anything_but_numbers_shows_what_came(pairs: list[Any]) -> None:
+    assert matrix([{"metric": {}, "values": pairs}])[0].fault == f"holds {{'values': {pairs}}}, not numbers"
 
 
 @given(st.lists(st.floats(), max_size=5))
@@ -106,7 +98,7 @@ def _comparable(value: float) -> float | str:
 def test_columns_hold_what_any_json_decoder_reads(result: list[Any]) -> None:
     body = orjson.dumps(answer(*result))
 
-    assert in_columns(body) in (None, plain(decode(body)))
+    assert in_columns(body) in (None, plain(orjson.loads(body)))
 
 
 def test_an_ordinary_range_and_vector_are_read_into_columns() -> None:
@@ -172,21 +164,6 @@ def test_columns_are_dropped_when_the_list_may_have_changed() -> None:
 
 
 @pytest.mark.parametrize(
-    "body",
-    [
-        b'{"data":{"result":[{"metric":{},"values":[[1,"2"',
-        b'{"data":{"result":[{"metric":{},"values":[[1,"2"]]',
-        b"<html>",
-        b"",
-    ],
-    ids=["cut in a sample", "cut behind", "a page", "nothing"],
-)
-def test_what_is_no_json_is_an_error(body: bytes) -> None:
-    with pytest.raises(ValueError, match=r"line|column|char"):
-        decode(body)
-
-
-@pytest.mark.parametrize(
     "values",
     [
         '[[1,"2"],[3]]',
@@ -200,4 +177,4 @@ def test_what_is_no_json_is_an_error(body: bytes) -> None:
 def test_samples_of_another_build_are_left_to_the_ordinary_way(values: str) -> None:
     body = f'{{"data":{{"resultType":"matrix","result":[{{"metric":{{}},"values":{values}}}]}}}}'.encode()
 
-    assert in_columns(body) in (None, plain(decode(body)))
+    assert in_columns(body) in (None, plain(orjson.loads(body)))

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sources.signals.grids import UNKNOWN_OBJECT, NodeNameResolver, PodNameResolver, WorkloadNameResolver, without_port
+from sources.signals.grids import UNKNOWN_OBJECT, NamespacedResolver, NodeNameResolver, without_port
 from tests.builders import make_node
 
 NODES = {
@@ -45,8 +45,8 @@ def test_node_of_a_series(nodes: NodeNameResolver, labels: dict[str, str], expec
 
 
 @pytest.fixture
-def pods() -> PodNameResolver:
-    return PodNameResolver({"shop/web-0"}, namespaces=("namespace",), pods=("pod", "pod_name"))
+def pods() -> NamespacedResolver:
+    return NamespacedResolver("pod", {"shop/web-0"}, namespaces=("namespace",), names=("pod", "pod_name"))
 
 
 CADVISOR = {
@@ -67,12 +67,12 @@ CADVISOR = {
     ],
     ids=["kubelet", "second label", "cAdvisor on its own", "deleted pod", "no namespace", "no pod"],
 )
-def test_pod_of_a_series_is_a_live_one(pods: PodNameResolver, labels: dict[str, str], expected: str | None) -> None:
+def test_pod_of_a_series_is_a_live_one(pods: NamespacedResolver, labels: dict[str, str], expected: str | None) -> None:
     assert pods.known(labels) == expected
 
 
 def test_without_an_inventory_every_pod_is_taken() -> None:
-    anyone = PodNameResolver(None, namespaces=("namespace",), pods=("pod",))
+    anyone = NamespacedResolver("pod", None, namespaces=("namespace",), names=("pod",))
 
     assert anyone.known({"namespace": "shop", "pod": "web-9"}) == "shop/web-9"
 
@@ -86,7 +86,7 @@ def test_without_an_inventory_every_pod_is_taken() -> None:
     ],
 )
 def test_workload_of_a_series(labels: dict[str, str], expected: str | None) -> None:
-    names = WorkloadNameResolver(namespaces=("namespace",), workloads=("workload", "deployment"))
+    names = NamespacedResolver("workload", None, namespaces=("namespace",), names=("workload", "deployment"))
 
     assert names.known(labels) == expected
 

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from policies.values.signals import Freshness, Grid
 from sources.prometheus.responses import Series
-from sources.signals.grids import Ages, NodeNameResolver, PodNameResolver, SampleTable, grid_of, tabulate
+from sources.signals.grids import Ages, NamespacedResolver, NodeNameResolver, SampleTable, grid_of, tabulate
 from tests.builders import make_node
 
 AT = 1_800_000_000.0
@@ -145,7 +145,7 @@ def test_foreign_nodes_alone_are_a_trouble() -> None:
 
 
 def test_deleted_pods_are_no_trouble() -> None:
-    naming = PodNameResolver({"a/b"}, namespaces=("namespace",), pods=("pod",))
+    naming = NamespacedResolver("pod", {"a/b"}, namespaces=("namespace",), names=("pod",))
 
     gone = tabulate([Series({"namespace": "a", "pod": "gone"}, [AT], [1.0])], naming, NOW)
 

@@ -59,7 +59,7 @@ def test_one_pod_is_read_as_the_sum_of_its_containers():
     head = {"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetrics"}
     api.put(head | {"metadata": {"namespace": "default", "name": "web"}, "containers": containers})
 
-    assert read_pod_usage(api, make_pod("web")).amounts == {"cpu": 0.5, "memory": 2 * GIB}
+    assert read_pod_usage(api, make_pod("web")) == {"cpu": 0.5, "memory": 2 * GIB}
     assert read_pod_usage(api, make_pod("new")) is None
 
 

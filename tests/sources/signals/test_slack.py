@@ -144,7 +144,7 @@ def test_child_that_dies_is_replaced_and_told_everything_again(
     folder = folding(slo())
     folder.fold()
     assert folder._child is not None
-    os.kill(folder._child._worker._process.pid, signal.SIGKILL)
+    os.kill(folder._child._process.pid, signal.SIGKILL)
     clock.advance(1)
 
     folder.fold()
@@ -158,11 +158,11 @@ def test_child_that_dies_is_replaced_and_told_everything_again(
 @pytest.mark.slow
 def test_child_that_is_stuck_is_killed(folding: Folding, server: HttpFake) -> None:
     server.script(QUERY, answer(a=0.5))
-    folder = folding(slo(), decoding=5.0)
+    folder = folding(slo())
     folder.fold()
     assert folder._child is not None
-    folder._child._timeout = 0.3
-    process = folder._child._worker._process
+    folder._timeout = 0.3
+    process = folder._child._process
     os.kill(process.pid, signal.SIGSTOP)
 
     folder.fold()
@@ -194,7 +194,7 @@ def test_run_folds_until_told_to_stop_and_ends_the_child(folding: Folding, serve
 
     eventually(lambda: folder.newest().any, within=20)
     assert folder._child is not None
-    process = folder._child._worker._process
+    process = folder._child._process
     stop.set()
     thread.join(20)
 

@@ -88,7 +88,7 @@ def test_pod_that_has_gone_is_forgotten_and_its_row_used_again(columns: SlackCol
 
     assert poll(columns, 15, b=0.5, a=0.5) == {}
     assert poll(columns, 30, b=0.5) == {"n2": pytest.approx(0.5)}
-    assert (list(columns), len(columns), "a" in columns) == (["b"], 1, False)
+    assert ("a" in columns, "b" in columns) == (False, True)
 
 
 def test_pod_that_moved_speaks_for_its_new_node(columns: SlackColumns) -> None:

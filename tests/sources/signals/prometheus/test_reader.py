@@ -13,7 +13,7 @@ from policies.model.slos import Slo
 from policies.values.signals import Freshness
 from simulator.clock import ManualClock
 from sources.prometheus.responses import DateHeader, QueryRefused, SourceUnreachable
-from sources.signals.grids import PodNameResolver
+from sources.signals.grids import NamespacedResolver
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query
 from sources.signals.reader import Inventory, SignalReader
@@ -371,7 +371,7 @@ def test_a_pod_that_two_clusters_have_is_named_with_the_label_that_tells_them_ap
     reading: Reading, source: FakeSource, labels: list[dict[str, str]], told: str | None
 ) -> None:
     asked = duplicate_objects_query(
-        "pod", PodNameResolver(None, namespaces=["namespace"], pods=["pod"]).labels, by=CLUSTER_LABELS
+        "pod", NamespacedResolver("pod", None, namespaces=["namespace"], names=["pod"]).labels, by=CLUSTER_LABELS
     )
     source.answers[asked] = [(pod(name) | more, 1.0) for name in ("web-0", "elsewhere") for more in labels]
 

@@ -138,7 +138,7 @@ def test_a_worker_lives_for_as_long_as_its_queries_end(proxy):
     poller = SlackPoller(policy, lambda: [pod], clock=ManualClock(), windows=dict)
     try:
         poller.fold()
-        proxy.delay, poller._child._timeout = 0.5, 4.0
+        proxy.delay, poller._timeout = 0.5, 4.0
         poller.fold()
     finally:
         poller._end_child()
