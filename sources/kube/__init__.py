@@ -1,6 +1,8 @@
 """Access to the Kubernetes API: the `KubeApi` interface, its HTTP client, lists and watches.
 
-Raw objects are decoded into the types of `policies.values`.
+Raw objects are decoded into the types of `policies.values`. A function that sends a request raises `ApiError` if that
+fails, unless it says what it returns instead. An object that cannot be decoded raises `MalformedObject`, except in a
+`DecodedList` or a cache, which names it under `skipped`.
 
 Read `api.py` first. `client.py` implements it, and `listing.py` defines the kinds that Bayplan reads.
 

@@ -205,9 +205,6 @@ def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
 
     An unrecognised state is read as `Unknown` and an unrecognised landing as `Pending`, so that the eviction still
     counts against the limits.
-
-    Raises:
-        KeyError, TypeError, ValueError: the object is not a record.
     """
     metadata = raw["metadata"]
     spec = parsed(raw["spec"])
@@ -401,9 +398,6 @@ def decode_plan(raw: Mapping[str, Any]) -> Plan:
     """Decode a PlacementPlan.
 
     An unknown phase is read as Aborted, so that this version never enforces a plan it cannot understand.
-
-    Raises:
-        KeyError, TypeError, ValueError: the object is not a plan.
     """
     metadata = raw["metadata"]
     spec = raw["spec"]
@@ -519,11 +513,6 @@ def encode_slot(slot: PlanSlot, namespace: str) -> dict[str, Any]:
 
 
 def decode_slot(raw: Mapping[str, Any]) -> PlanSlot:
-    """Decode the PlanSlot.
-
-    Raises:
-        KeyError, TypeError, ValueError: the object is not a slot.
-    """
     spec = raw.get("spec") or {}
     return PlanSlot(
         plan=spec.get("plan") or None,

@@ -62,11 +62,7 @@ class StoredEnrolment:
 
 
 def read_enrolment(api: KubeApi, namespace: str) -> StoredEnrolment:
-    """Return the Enrolment, or a disabled one if the object or its CRD does not exist.
-
-    Raises:
-        ApiError: it cannot be read.
-    """
+    """Return the Enrolment, or a disabled one if the object or its CRD does not exist."""
     try:
         raw = api.request("GET", enrolments_path(namespace, NAME), timeout=_CALL_SECONDS).body
     except NotFound:
@@ -100,9 +96,6 @@ def scheduler_is_live(api: KubeApi, namespace: str, *, now: float, grace: float 
     """Return whether the second scheduler has a leader, or a standby still has time to take over.
 
     That time is `grace` seconds from the expiry of the Lease. `now` is used if the response has no Date header.
-
-    Raises:
-        ApiError: its Lease cannot be read.
     """
     query = {"fieldSelector": f"metadata.name={SECOND_SCHEDULER}"}
     response = api.request("GET", leases_path(namespace), query=query, timeout=_CALL_SECONDS)
@@ -118,19 +111,12 @@ def admission_enrols(api: KubeApi, namespace: str) -> bool:
 
     The admission policy that enrols pods also labels any Event named `PROBE`. Creating that Event in a dry run
     therefore tests the whole admission setup, and needs no permission to create pods.
-
-    Raises:
-        ApiError: the dry run failed.
     """
     return ENROLLED in labels_after_admission(api, namespace, PROBE, timeout=_CALL_SECONDS)
 
 
 def labels_after_admission(api: KubeApi, namespace: str, event: str, *, timeout: float) -> Mapping[str, str]:
-    """Create an Event of this name in a dry run, and return its labels.
-
-    Raises:
-        ApiError: the dry run failed.
-    """
+    """Create an Event of this name in a dry run, and return its labels."""
     body = {
         "apiVersion": "v1",
         "kind": "Event",
@@ -143,11 +129,7 @@ def labels_after_admission(api: KubeApi, namespace: str, event: str, *, timeout:
 
 
 def stranded_pods(api: KubeApi) -> Iterator[Pod]:
-    """Yield the enrolled pods that have no node.
-
-    Raises:
-        ApiError: pods cannot be listed.
-    """
+    """Yield the enrolled pods that have no node."""
     select = {"labelSelector": ENROLLED, "fieldSelector": "spec.nodeName="}
     return filter(is_stranded, listing.list_kind(api, listing.LEAN_PODS, select=select).values.values())
 

@@ -62,9 +62,6 @@ def find_replicas(api: KubeApi, namespace: str, *, service: str = _CONTAINER) ->
     """Return a service's pods, Ready ones first, omitting those that are terminating or finished.
 
     `service` is the name of its container and component, such as `descheduler` or `page`.
-
-    Raises:
-        ApiError: the pods cannot be listed.
     """
     selector = SELECTOR if service == _CONTAINER else f"app.kubernetes.io/component={service}"
     pages = raw_pages(api, f"/api/v1/namespaces/{namespace}/pods", select={"labelSelector": selector})

@@ -40,11 +40,7 @@ UNBOUND_PODS: Final = listing.WatchedKind(
 
 
 def list_gated(api: KubeApi) -> list[UnboundPod]:
-    """Return the cluster's pods that have our gate.
-
-    Raises:
-        ApiError: they could not be listed.
-    """
+    """Return the cluster's pods that have our gate."""
     return [pod for pod in listing.list_kind(api, UNBOUND_PODS).values.values() if GATE in pod.gates]
 
 

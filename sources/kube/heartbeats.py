@@ -118,11 +118,7 @@ class ReplicaLease:
         self._tried = self._clock.monotonic()
 
     def renew(self) -> None:
-        """Renew the Lease, creating it if necessary.
-
-        Raises:
-            ApiError: the Lease could not be written.
-        """
+        """Renew the Lease, creating it if necessary."""
         began = self._clock.monotonic()
         spec = {
             "holderIdentity": self._replica.name,

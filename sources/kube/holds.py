@@ -79,11 +79,7 @@ def _encode_status(hold: EvictionHold) -> dict[str, Any]:
 
 
 def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
-    """Decode an EvictionHold. An unknown phase or cause lets the eviction pass.
-
-    Raises:
-        KeyError, TypeError, ValueError: the object is not a hold.
-    """
+    """Decode an EvictionHold. An unknown phase or cause lets the eviction pass."""
     metadata = raw["metadata"]
     spec = raw["spec"]
     status = raw.get("status") or {}

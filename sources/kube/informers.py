@@ -189,11 +189,7 @@ class ClusterWatch:
         return found
 
     def refreshed(self, focus: RefreshTarget) -> Cluster:
-        """Return a snapshot in which the objects that one eviction depends on are freshly listed.
-
-        Raises:
-            ApiError: one of the lists failed.
-        """
+        """Return a snapshot in which the objects that one eviction depends on are freshly listed."""
         fresh = refresh(self._api, self._stores(pods=self._recent_pods()), focus)
         skipped = {**self.skipped()}
         for name, objects in fresh.skipped.items():

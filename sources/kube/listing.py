@@ -414,11 +414,7 @@ def named(kind: WatchedKind[Any], name: str, namespace: str = "") -> ObjectQuery
 
 
 def list_first_page[T](api: KubeApi, kind: WatchedKind[T], *, limit: int, select: Mapping[str, str]) -> DecodedList[T]:
-    """Return up to `limit` of the selected objects, with a single request.
-
-    Raises:
-        ApiError: the request failed.
-    """
+    """Return up to `limit` of the selected objects, with a single request."""
     return _collect([next(raw_pages(api, kind.path, limit=limit, select=select))], kind)
 
 

@@ -72,11 +72,7 @@ class Refreshed:
 
 
 def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
-    """List the objects that the eviction depends on, and return a copy of the caches (`stores`) updated with them.
-
-    Raises:
-        ApiError: one of the lists failed.
-    """
+    """List the objects that the eviction depends on, and return a copy of the caches (`stores`) updated with them."""
     fresh: dict[str, Mapping[str, Any]] = dict(stores)
     skipped: dict[str, dict[str, str]] = {}
     read: dict[str, dict[str, Any]] = {}

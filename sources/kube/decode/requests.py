@@ -32,9 +32,6 @@ def pod_requests(spec: _Raw, status: _Raw) -> Resources:
 
     Counts containers, init containers, sidecars, overhead, resizes, what DRA hands out and one `pods` slot, by the
     formula of kube-scheduler 1.38 (kubernetes/component-helpers, resource/helpers.go).
-
-    Raises:
-        QuantityError, KeyError, TypeError, AttributeError: a part is malformed.
     """
     return requests_and_parts(spec, status)[0]
 

@@ -24,21 +24,13 @@ def is_extended(admission_policy: Mapping[str, Any] | None) -> bool:
 
 
 def has_current_admission_policy(api: KubeApi) -> bool:
-    """Return whether the extended admission policy is installed. The right to read it comes with it.
-
-    Raises:
-        ApiError: it could not be read.
-    """
+    """Return whether the extended admission policy is installed. The right to read it comes with it."""
     allowed = may(api, verb="get", group=_GROUP, resource="validatingadmissionpolicies", name=ADMISSION_POLICY)
     return allowed is not False and is_extended(_find(api, ADMISSION_POLICY_PATH))
 
 
 def runs_cilium(api: KubeApi) -> bool:
-    """Return whether the cluster serves Cilium's API group, which every account may ask.
-
-    Raises:
-        ApiError: there was no answer.
-    """
+    """Return whether the cluster serves Cilium's API group, which every account may ask."""
     return _find(api, CILIUM_PATH) is not None
 
 

@@ -13,11 +13,7 @@ _Raw = Mapping[str, Any]
 
 
 def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], Autoscaler]:
-    """Return a namespace's autoscalers by the kind and name of their target.
-
-    Raises:
-        ApiError, MalformedObject: they could not be read.
-    """
+    """Return a namespace's autoscalers by the kind and name of their target."""
     page = listing.list_raw(api, f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers")
     return dict(decode_checked(_decode, raw) for raw in page.items)
 

@@ -12,11 +12,7 @@ _PREFIXES: Final = {"requests.": "requests", "limits.": "limits", "count/": "req
 
 
 def quota_shortfall(quota: _Raw, pod: _Raw, *, copies: int = 1) -> str | None:
-    """Return a message if more copies of a pod would exceed a ResourceQuota, or None if they fit.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
+    """Return a message if more copies of a pod would exceed a ResourceQuota, or None if they fit."""
     spec = quota.get("spec") or {}
     status = quota.get("status") or {}
     needs = {side: _sum_of(pod["spec"], side, pod.get("status") or {}) for side in ("requests", "limits")}

@@ -37,11 +37,7 @@ class Surroundings:
 
 
 def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
-    """Read the Services, NetworkPolicies, ReplicaSets and quotas that could prevent detaching a pod.
-
-    Raises:
-        ApiError, MalformedObject: something could not be read.
-    """
+    """Read the Services, NetworkPolicies, ReplicaSets and quotas that could prevent detaching a pod."""
     namespace = pod["metadata"]["namespace"]
 
     def items(group: str, plural: str) -> list[Any]:
@@ -66,22 +62,14 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
 
 
 def find_full_quota(api: KubeApi, pod: _Raw, *, copies: int = 1) -> str | None:
-    """Describe a ResourceQuota that has no room for so many more copies of a pod.
-
-    Raises:
-        ApiError, MalformedObject: the quotas could not be read.
-    """
+    """Describe a ResourceQuota that has no room for so many more copies of a pod."""
     quotas = listing.list_raw(api, f"/api/v1/namespaces/{pod['metadata']['namespace']}/resourcequotas").items
     shortfalls = (decode_checked(lambda quota: quota_shortfall(quota, pod, copies=copies), raw) for raw in quotas)
     return next(filter(None, shortfalls), None)
 
 
 def find_scaled_budget(api: KubeApi, pod: Pod) -> str | None:
-    """Name a PDB of a pod whose allowance depends on the scale of the pod's controller.
-
-    Raises:
-        ApiError, MalformedObject: the PDBs could not be read.
-    """
+    """Name a PDB of a pod whose allowance depends on the scale of the pod's controller."""
 
     def name_if_scaled(raw: _Raw) -> str | None:
         spec = raw["spec"]

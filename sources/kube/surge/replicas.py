@@ -19,11 +19,7 @@ _Raw = Mapping[str, Any]
 
 
 def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetState:
-    """Read a detached pod's ReplicaSet and its pods. The uninstall hook may only list pods, so that is enough.
-
-    Raises:
-        ApiError, MalformedObject: something could not be read.
-    """
+    """Read a detached pod's ReplicaSet and its pods. The uninstall hook may only list pods, so that is enough."""
     pod = decode_checked(decode_pod, detached)
     kind = listing.REPLICA_SETS
     name = _replica_set_name(pod, detached)
