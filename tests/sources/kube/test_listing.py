@@ -70,10 +70,11 @@ def test_list_that_always_expires_is_given_up(api: ApiServer) -> None:
 
 
 def test_raw_list_is_begun_again_and_given_up_alike(api: ApiServer) -> None:
+    api.put(*(node(f"more{number}") for number in range(500)))  # for a second page
     api.faults.add(After(lambda: compact(api)), path="/api/v1/nodes")
-    items, date, version = list_raw(api, "/api/v1/nodes", limit=2)
+    items, date, version = list_raw(api, "/api/v1/nodes")
 
-    assert len(items) == 5
+    assert len(items) == 505
     assert date == int(api.now())
     assert version
     api.faults.add(Fail(expired("too old")), path="/api/v1/nodes", times=3)
