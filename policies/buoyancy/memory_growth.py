@@ -38,38 +38,30 @@ _SIBLINGS: Final = 3
 _MOST_YOUNG: Final = 150  # with their siblings, few enough to be queried by name
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
 class PodsToSize:
     """The pods whose final size matters: `candidates` for a move, and `young` pods on possible destinations.
 
     `oldest` holds the oldest pods of each of their workloads.
     """
 
-    candidates: tuple[Pod, ...] = ()
-    young: tuple[Pod, ...] = ()
-    oldest: Mapping[WorkloadRef | None, list[Pod]] = field(default_factory=dict)
-
-    @staticmethod
-    def of(
-        candidates: Iterable[Pod], bound: Collection[Pod], cluster: Cluster, replacements: Collection[str]
-    ) -> PodsToSize:
+    def __init__(
+        self, candidates: Iterable[Pod], bound: Collection[Pod], cluster: Cluster, replacements: Collection[str]
+    ) -> None:
         """Select the pods from `bound`. Of many young pods, `replacements` (UIDs) and the largest are taken."""
         since = cluster.now - _YOUNG_FOR
-        workload_of = cluster.workload_of
-        young = heapq.nlargest(
+        self.candidates = tuple(candidates)
+        self.young = heapq.nlargest(
             _MOST_YOUNG,
             (pod for pod in bound if pod.bound_at is not None and pod.bound_at > since),
             key=lambda pod: (pod.uid in replacements, pod.requests[MEMORY], pod.uid),
         )
-        candidates = tuple(candidates)
-        refs = (workload_of.get(pod.uid) for pod in (*candidates, *young))
+        refs = (cluster.workload_of.get(pod.uid) for pod in (*self.candidates, *self.young))
         index = ClusterIndex(cluster, ())
         members = {ref: filter(bound_node, index.pods_in(ref)) for ref in dict.fromkeys(refs) if ref is not None}
-        oldest: dict[WorkloadRef | None, list[Pod]] = {
+        self.oldest: dict[WorkloadRef | None, list[Pod]] = {
             ref: heapq.nsmallest(_SIBLINGS + 1, pods, key=lambda pod: (pod.created_at, pod.name))
             for ref, pods in members.items()
         }
-        return PodsToSize(candidates=candidates, young=tuple(young), oldest=oldest)
 
     @property
     def names(self) -> frozenset[str]:

@@ -130,24 +130,25 @@ class NodeSlacks:
 NO_SLACKS: Final = NodeSlacks()
 
 
-@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class _Newest:
     """The newest measured scores by resource and node, before assumed load is added."""
 
-    nodes: tuple[str, ...]
-    row: Mapping[str, int]
-    resources: tuple[str, ...]
-    verified: tuple[bool, ...]
-    needed: tuple[bool, ...]
-    scores: Floats
-    pressure: Floats
-    doubt: Floats
-    cpu_waits: Floats
-    whole: Flags
-    states: NDArray[np.uint8]
-    slack: Floats
-    verified_slack: Floats
-    include: IncludeSlack
+    def __init__(self, saturation: Saturation, slacks: NodeSlacks, include: IncludeSlack) -> None:
+        if not saturation.scores.shape[2]:
+            raise ValueError("expected at least 1 evaluation time, got 0")
+        self.nodes = saturation.nodes
+        self.resources = saturation.resources
+        self.verified: tuple[bool, ...] = tuple(saturation.verified.tolist())
+        self.needed: tuple[bool, ...] = tuple(saturation.needed.tolist())
+        self.scores: Floats = saturation.scores[:, :, -1]
+        self.pressure: Floats = saturation.pressure[:, :, -1]
+        self.doubt = saturation.doubt
+        self.cpu_waits = saturation.cpu_waits
+        self.whole: Flags = saturation.whole[:, :, -1]
+        self.states: NDArray[np.uint8] = saturation.states[:, :, -1]
+        self.slack = _by_node(saturation.nodes, slacks.any)
+        self.verified_slack = _by_node(saturation.nodes, slacks.verified)
+        self.include: IncludeSlack = include
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -205,7 +206,7 @@ def score_nodes(
     loads: Floats | None = None,
 ) -> Standings:
     """Score all nodes. `loads` is the assumed load `dR`, resources x nodes, ordered as in `Saturation`."""
-    newest = _newest(saturation, slacks, include_slack)
+    newest = _Newest(saturation, slacks, include_slack)
     assumed = np.zeros(newest.scores.shape) if loads is None else loads
     # A pod that was just bound does not show in the measurements yet, so its expected load is added.
     saturations = with_load(newest.scores, assumed)  # high is bad
@@ -215,8 +216,8 @@ def score_nodes(
     by_score = score_buoyancy(all_headroom, newest.slack, include_slack)
     priorities = node_scores(by_score)  # high is good
     return Standings(
-        nodes=newest.nodes,
-        row=newest.row,
+        nodes=saturation.nodes,
+        row=saturation.row,
         headroom=all_headroom,
         filter_buoyancy=filter_buoyancy(verified_headroom, newest.verified_slack, include_slack),
         score_buoyancy=by_score,
@@ -225,28 +226,6 @@ def score_nodes(
         known=np.isfinite(by_score),
         loads=assumed,
         newest=newest,
-    )
-
-
-def _newest(saturation: Saturation, slacks: NodeSlacks, include: IncludeSlack) -> _Newest:
-    columns = saturation.scores.shape[2]
-    if not columns:
-        raise ValueError("expected at least 1 evaluation time, got 0")
-    return _Newest(
-        nodes=saturation.nodes,
-        row=saturation.row,
-        resources=saturation.resources,
-        verified=tuple(saturation.verified.tolist()),
-        needed=tuple(saturation.needed.tolist()),
-        scores=saturation.scores[:, :, -1],
-        pressure=saturation.pressure[:, :, -1],
-        doubt=saturation.doubt,
-        cpu_waits=saturation.cpu_waits,
-        whole=saturation.whole[:, :, -1],
-        states=saturation.states[:, :, -1],
-        slack=_by_node(saturation.nodes, slacks.any),
-        verified_slack=_by_node(saturation.nodes, slacks.verified),
-        include=include,
     )
 
 

@@ -5,7 +5,7 @@ request then weighs only the nodes that the pod would bring near a limit.
 """
 
 import math
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import repeat
@@ -34,9 +34,6 @@ from policies.buoyancy.risk_scores import (
     UNSAFE_TIME,
     Danger,
     NodeRisks,
-    Scores,
-    Spread,
-    scores_by_risk,
     sure_overload,
     time_above,
 )
@@ -73,24 +70,21 @@ class ExpectedLoad(TypedDict):
     suspect: NotRequired[bool]
 
 
-@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class _Resource:
     """One ranked resource. `index` is its place in `Standings`, and `columns` are its scenarios in the weights."""
 
-    name: str
-    index: int
-    columns: slice
-    capacity: Floats
-    share_per_unit: Floats  # the inverse of the capacity
-    least_use: float
-    load: Floats
-    peak: Floats
-    doubt: Floats  # the part of the load that may be no shortage; it has a cost, but makes no node unsafe
-
-    @property
-    def unknown_use(self) -> float:
-        """What a pod without history may well use."""
-        return self.least_use / _LEAST_SHARE * _UNKNOWN_SHARE
+    def __init__(self, name: str, capacity: Floats, *, index: int, columns: slice) -> None:
+        self.name = name
+        self.index = index
+        self.columns = columns
+        self.capacity = capacity
+        self.share_per_unit: Floats = 1 / capacity
+        self.least_use = _LEAST_SHARE * float(capacity[capacity > 0].mean())
+        self.unknown_use = self.least_use / _LEAST_SHARE * _UNKNOWN_SHARE
+        self.load: Floats = np.full((len(capacity), _SCENARIOS), math.nan)
+        self.peak: Floats = np.full(len(capacity), math.nan)
+        # The part of the load that may be no shortage. It has a cost, but makes no node unsafe.
+        self.doubt: Floats = np.zeros(len(capacity))
 
 
 class _Excess(NamedTuple):
@@ -155,20 +149,8 @@ class RiskRanking:
         self._fill(slice(row, row + 1), np.array(assumed)[:, None], [workloads])
 
     def rows_of(self, nodes: Collection[str]) -> NDArray[np.intp]:
-        """Return the rows to pass to `scores` for some node names."""
+        """Return the rows to pass to `risks` for some node names."""
         return np.fromiter(map(self.row.get, nodes, repeat(-1)), np.intp, len(nodes))
-
-    def scores(
-        self,
-        pod: Pod,
-        rows: NDArray[np.intp],
-        *,
-        find_spread: Callable[[], Spread] | None = None,
-        filtered_out: bool = False,
-    ) -> Scores:
-        """Return the pod's score on each of the nodes, by `scores_by_risk`. By default the pod has no siblings."""
-        find_spread = find_spread or (lambda: Spread.over_nodes(np.zeros(len(rows), np.intp)))
-        return scores_by_risk(self.risks(pod, rows), find_spread, filtered_out=filtered_out)
 
     def count_overloaded(self, rows: NDArray[np.intp]) -> int:
         """Return how many of the nodes are overloaded now."""
@@ -425,28 +407,12 @@ class RiskRanking:
 
     def _ranked_resources(self) -> list[_Resource]:
         estimator = self._estimator
-        nodes = self._standings.nodes
         found = list[_Resource]()
         for index, name in enumerate(self._standings.resources):
             capacity = estimator.capacities(name) if estimator.signals.resources[name].additive else np.empty(0)
-            if len(known := capacity[capacity > 0]):
+            if (capacity > 0).any():
                 columns = slice(len(found) * _SCENARIOS, (len(found) + 1) * _SCENARIOS)
-                least = _LEAST_SHARE * float(known.mean())
-                load = np.full((len(nodes), _SCENARIOS), math.nan)
-                peak = np.full(len(nodes), math.nan)
-                found.append(
-                    _Resource(
-                        name=name,
-                        index=index,
-                        columns=columns,
-                        capacity=capacity,
-                        share_per_unit=1 / capacity,
-                        least_use=least,
-                        load=load,
-                        peak=peak,
-                        doubt=np.zeros(len(nodes)),
-                    )
-                )
+                found.append(_Resource(name, capacity, index=index, columns=columns))
         return found
 
     def _fill(self, rows: slice, assumed: Floats, workloads: Sequence[Sequence[str]]) -> None:

@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator
-from dataclasses import dataclass, field
 from typing import Final
 
 import numpy as np
@@ -132,14 +131,10 @@ def filter_csi_drivers(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes
 
 def _without_driver(driver: str, occupancy: Occupancy) -> Mask:
     def lacks(node: Node) -> bool:
-        return not _registered(driver, node, occupancy.cluster)
+        csi = occupancy.cluster.csi_nodes.get(node.name)
+        return csi is None or driver not in csi.drivers
 
     return occupancy.mask(("driver", driver), lambda: occupancy.rows.where(lacks))
-
-
-def _registered(driver: str, node: Node, cluster: Cluster) -> bool:
-    csi = cluster.csi_nodes.get(node.name)
-    return csi is not None and driver in csi.drivers
 
 
 CSI_DRIVERS = Predicate("csi-drivers", filter_csi_drivers)
@@ -312,18 +307,13 @@ PREDICATES: Final[tuple[Predicate, ...]] = (
 )
 
 
-@dataclass(slots=True)
 class RemainingNodes:
     """The nodes that are still feasible during one search, and the number rejected for each reason."""
 
-    open: Mask
-    reasons: Counter[str]
-    rejected: list[RejectedNodes] = field(default_factory=list)
-
-    @staticmethod
-    def over(rows: Mask) -> RemainingNodes:
-        """Start a search with the nodes in these rows as candidates."""
-        return RemainingNodes(rows.copy(), Counter())
+    def __init__(self, rows: Mask) -> None:
+        self.open = rows.copy()
+        self.reasons = Counter[str]()
+        self.rejected: list[RejectedNodes] = []
 
     def close(self, rows: Mask, reason: str) -> None:
         """Mark nodes as rejected, counting only those that were still feasible."""
@@ -337,7 +327,7 @@ class RemainingNodes:
 
 def run_predicates(pod: Pod, occupancy: Occupancy, *, among: Mask) -> RemainingNodes:
     """Return the nodes in `among` that can take a pod, and why the others cannot."""
-    sieve = RemainingNodes.over(among)
+    sieve = RemainingNodes(among)
     for predicate in PREDICATES:
         if not sieve.open.any():
             break

@@ -7,7 +7,7 @@ therefore improves it for the cluster as a whole, and moves cannot go in circles
 
 import math
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial, reduce
 from typing import Final
 
@@ -19,6 +19,7 @@ from policies.feasibility.pod_filters import eligible_nodes, filter_volumes
 from policies.feasibility.replica_spread import DomainSpread, ReplicaSpread
 from policies.feasibility.violations.base import remains
 from policies.values.cluster import Node, Taint, WorkloadRef
+from policies.values.grouping import group_by
 from policies.values.pods import Constraints, Pod, PodTerm, Preferences, SpreadConstraint
 from policies.values.resources import Label, LabelSelector, NodeSelectorTerm
 
@@ -81,7 +82,7 @@ def pod_affinity_weights(pod: Pod, occupancy: Occupancy, *, counts: PodFilter, o
     for weight, term in preferences_of(pod).pods:
         matched = (old_pod for old_pod in originals if term_matches_pod(term, old_pod, cluster, unknown=False))
         weights += weight * count_others((*occupancy.crowd.matching(term), *matched), term)
-    index = occupancy.view.memo("affinity terms", lambda: TermIndex.of(bound_pods(occupancy), _affinity_terms))
+    index = occupancy.view.memo("affinity terms", lambda: TermIndex(bound_pods(occupancy), _affinity_terms))
     for (weight, term), carriers in index.selecting(pod, also=(*occupancy.planned_pods(), *originals)):
         if term_matches_pod(term, pod, cluster, unknown=False):
             weights += weight * count_others(carriers, term)
@@ -118,7 +119,7 @@ def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
     A node that does not count for a constraint is worse than any that does, as it is to kube-scheduler.
     """
     excess = _zeros(occupancy)
-    index = occupancy.view.memo("spread terms", lambda: TermIndex.of(bound_pods(occupancy), _spread_terms))
+    index = occupancy.view.memo("spread terms", lambda: TermIndex(bound_pods(occupancy), _spread_terms))
     for (namespace, constraint), (carrier, *_) in index.selecting(pod):
         term = spread_term(constraint, namespace)
         if not term_matches_pod(term, pod, occupancy.cluster, unknown=False):
@@ -153,14 +154,7 @@ def even_share(pod: Pod, replicas: int, occupancy: Occupancy) -> int:
 
 
 def pods_by_controller(occupancy: Occupancy) -> Mapping[object, Sequence[Pod]]:
-
-    def group() -> dict[object, list[Pod]]:
-        groups: dict[object, list[Pod]] = {}
-        for pod in bound_pods(occupancy):
-            groups.setdefault(_controller(pod), []).append(pod)
-        return groups
-
-    return occupancy.view.memo(pods_by_controller, group)
+    return occupancy.view.memo(pods_by_controller, lambda: group_by(bound_pods(occupancy), _controller))
 
 
 def _controller(pod: Pod) -> object:
@@ -244,8 +238,8 @@ def replica_spread(pod: Pod, occupancy: Occupancy) -> ReplicaSpread:
     siblings = np.bincount(np.array(sibling_rows, np.intp), minlength=len(rows.nodes))
     source = rows.row.get(pod.node or "")
     return ReplicaSpread(
-        nodes=DomainSpread.of(siblings, np.arange(len(siblings)), source=source),
-        zones=DomainSpread.of(siblings, zone_numbers(occupancy), source=source),
+        nodes=DomainSpread(siblings, np.arange(len(siblings)), source=source),
+        zones=DomainSpread(siblings, zone_numbers(occupancy), source=source),
     )
 
 
@@ -284,30 +278,22 @@ def _spread_terms(pod: Pod) -> Iterator[tuple[tuple[str, SpreadConstraint], Labe
     return (((pod.namespace, constraint), constraint.counting) for constraint in preferences_of(pod).spread)
 
 
-@dataclass(slots=True)
 class TermIndex[Term]:
     """The terms that pods carry, indexed by a label that each term's selector requires."""
 
-    terms_of: Callable[[Pod], Iterable[tuple[Term, LabelSelector | None]]]
-    by_label: dict[Label | None, dict[Term, list[Pod]]] = field(default_factory=dict)
-
-    @staticmethod
-    def of(
-        pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[tuple[Term, LabelSelector | None]]]
-    ) -> TermIndex[Term]:
+    def __init__(
+        self, pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[tuple[Term, LabelSelector | None]]]
+    ) -> None:
         """Index the terms of these pods, reading those of each template once."""
-        templates: dict[tuple[int, str], list[Pod]] = {}
-        for pod in pods:
-            if pod.constraints.preferences is not None or pod.constraints.affinity:
-                templates.setdefault((id(pod.constraints), pod.namespace), []).append(pod)
-        index = TermIndex(terms_of)
-        for members in templates.values():
+        self.terms_of = terms_of
+        self.by_label: dict[Label | None, dict[Term, list[Pod]]] = {}
+        carriers = (pod for pod in pods if pod.constraints.preferences is not None or pod.constraints.affinity)
+        for members in group_by(carriers, lambda pod: (id(pod.constraints), pod.namespace)).values():
             for term, selector in terms_of(members[0]):
                 if selector is None:
                     continue
                 for label in selector.needed() or (None,):
-                    index.by_label.setdefault(label, {}).setdefault(term, []).extend(members)
-        return index
+                    self.by_label.setdefault(label, {}).setdefault(term, []).extend(members)
 
     def selecting(self, pod: Pod, *, also: Iterable[Pod] = ()) -> Iterator[tuple[Term, list[Pod]]]:
         """Yield the terms that may select a pod, with the pods that carry them. `also` are pods outside the index."""

@@ -11,7 +11,6 @@ import numpy as np
 from policies.feasibility.occupancy import Codes, Counts, Mask
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
 class DomainSpread:
     """The spread over one kind of domain: nodes or zones. A pod's siblings are the other replicas of its workload.
 
@@ -19,17 +18,12 @@ class DomainSpread:
     `at_source` counts those in the pod's present domain, and is None if the pod has no node yet.
     """
 
-    siblings: Counts
-    covered: int
-    at_source: int | None
-
-    @staticmethod
-    def of(siblings_by_node: Counts, domains: Codes, *, source: int | None) -> DomainSpread:
+    def __init__(self, siblings_by_node: Counts, domains: Codes, *, source: int | None) -> None:
         """Sum the siblings by domain. `domains` numbers each node's domain from 0, and `source` is the pod's row."""
         by_domain = np.bincount(domains, siblings_by_node).astype(np.int64)
-        siblings = by_domain[domains]
-        at_source = None if source is None else int(siblings[source])
-        return DomainSpread(siblings=siblings, covered=int(np.count_nonzero(by_domain)), at_source=at_source)
+        self.siblings: Counts = by_domain[domains]
+        self.covered = int(np.count_nonzero(by_domain))
+        self.at_source = None if source is None else int(self.siblings[source])
 
     @property
     def shared(self) -> Mask:

@@ -3,7 +3,7 @@
 As in `immovable_pods.py`, the choice is only a score.
 """
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import compress
 from typing import Final, NamedTuple
@@ -65,22 +65,14 @@ class Packing:
     order: FullestFirst = field(default_factory=FullestFirst, compare=False, repr=False)
 
 
-def choose_fullest_node(
-    pod: Pod, names: Collection[str], packing: Packing, ratings: Ratings, *, avoid: Iterable[str]
-) -> str | None:
-    """Return the node among `names` to pack a pod on, or None if its peak is unknown or fits on none.
-
-    The node's zone has no more replicas than any other, and the node gets at most half of them.
-    """
-    if ratings.ranking is None:
-        return None
-    return choose_fullest_row(pod, ratings.ranking.rows_of(names), packing, ratings, avoid=avoid)
-
-
 def choose_fullest_row(
     pod: Pod, rows: NDArray[np.intp], packing: Packing, ratings: Ratings, *, avoid: Iterable[str]
 ) -> str | None:
-    """Do as `choose_fullest_node` for rows of the ranking. The search stops at the fullest nodes that fit."""
+    """Return the node to pack a pod on, among some rows of the ranking; None if its peak is unknown or fits on none.
+
+    The node's zone has no more replicas than any other, and the node gets at most half of them. The search stops at
+    the fullest nodes that fit.
+    """
     if (ranking := ratings.ranking) is None:
         return None
     requested = packing.requested

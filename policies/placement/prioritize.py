@@ -15,10 +15,10 @@ from typing import Final
 
 from policies.buoyancy.node_scores import HIGHEST_SCORE, median_of_counts
 from policies.buoyancy.ranking import Ratings, RiskRanking
-from policies.buoyancy.risk_scores import Counts, Scores, Spread
+from policies.buoyancy.risk_scores import Counts, Scores, Spread, scores_by_risk
 from policies.placement.filter import PlacementView, special_nodes
 from policies.placement.immovable_pods import CHOSEN_SCORE, choose_pinned_node
-from policies.placement.packing import choose_fullest_node
+from policies.placement.packing import choose_fullest_row
 from policies.placement.siblings import SiblingsOf, siblings_to_avoid, spread_among
 from policies.values.pods import Pod
 
@@ -56,12 +56,13 @@ def pinned_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> st
 
 def fullest_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> str | None:
     """Return the node that a pod is packed on, or None. It is never one that something else has a claim on."""
-    if view.packing is None or view.scope.exemption(pod) is not None or pod.nominated_node:
+    ranking = view.ratings.ranking
+    if view.packing is None or ranking is None or view.scope.exemption(pod) is not None or pod.nominated_node:
         return None
     claimed = special_nodes(pod, view)
     if claimed is None:  # the filter may treat any node specially for this pod, so favour none
         return None
-    return choose_fullest_node(pod, names, view.packing, view.ratings, avoid=claimed)
+    return choose_fullest_row(pod, ranking.rows_of(names), view.packing, view.ratings, avoid=claimed)
 
 
 def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Ratings, siblings_of: SiblingsOf) -> Scores:
@@ -70,9 +71,8 @@ def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Rati
     def find_spread() -> Spread:
         return spread_among(pod, siblings_to_avoid(pod, siblings_of), ranking, rows)
 
-    return ranking.scores(
-        pod, rows, find_spread=find_spread, filtered_out=lacks_overloaded_node(rows, ranking, ratings)
-    )
+    filtered_out = lacks_overloaded_node(rows, ranking, ratings)
+    return scores_by_risk(ranking.risks(pod, rows), find_spread, filtered_out=filtered_out)
 
 
 def lacks_overloaded_node(rows: Counts, ranking: RiskRanking, ratings: Ratings) -> bool:

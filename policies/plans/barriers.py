@@ -27,8 +27,9 @@ from policies.model.fields import duration_text
 from policies.model.plan import MOST_ENTRIES, PlanEviction
 from policies.model.policy import move_cost
 from policies.model.rules.base import RuleSettings
+from policies.plans.purposes.registry import PENDING_PODS
 from policies.values.cluster import ready_for
-from policies.values.evictions import Candidate, Victim
+from policies.values.evictions import Victim
 from policies.values.formatting import format_count
 from policies.values.plans import PlanEntry
 from policies.values.workload_kinds import traits_of
@@ -122,34 +123,20 @@ def _without_limits[Limited: (Eviction, PlanEviction, RuleSettings)](
 
 def barriers(context: EvictionContext, entries: Iterable[PlanEntry]) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
     """Return the restrictions that forbid a plan with these entries, by kind."""
-    needs = _BarrierFinder(context=under_plan(context), entries=tuple(entries))
+    needs = _BarrierFinder(under_plan(context), entries)
     found = {bound: tuple(needs.barriers(bound)) for bound in BarrierKind}
     return {bound: barriers for bound, barriers in found.items() if barriers}
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
 class _BarrierFinder:
     """Finds the restrictions that a plan violates, given a plan that was solved with restrictions lifted."""
 
-    context: EvictionContext
-    entries: tuple[PlanEntry, ...]
-
-    @property
-    def victims(self) -> tuple[Candidate, ...]:
-        """The pods the plan evicts, as candidates for the safety checks."""
-        pods = self.context.cluster.pods
-        return tuple(
-            Candidate(
-                pod=pods[entry.uid],
-                node=entry.source or "",
-                rule="plan",
-                reason="",
-                workload=entry.workload,
-                surge=entry.surge,
-            )
-            for entry in self.entries
-            if entry.disrupts
-        )
+    def __init__(self, context: EvictionContext, entries: Iterable[PlanEntry]) -> None:
+        self.context = context
+        self.entries = tuple(entries)
+        steps = (entry for entry in self.entries if entry.disrupts)
+        self.victims = [PENDING_PODS.candidate(step, context.cluster.pods[step.uid]) for step in steps]
+        self._replicas = [victim for victim in self.victims if not moves_as_job(victim.pod, context)]
 
     def barriers(self, bound: BarrierKind) -> Iterator[Barrier]:
         """Yield the plan's violations of one kind of restriction."""
@@ -162,7 +149,10 @@ class _BarrierFinder:
         elif bound is BarrierKind.JOB:
             yield from self._jobs()
         elif bound is BarrierKind.FLOOR:
-            yield from _below("plan.eviction.minReadyReplicas", plan.eviction.min_ready_replicas, self._left_ready())
+            least = plan.eviction.min_ready_replicas
+            left = self._left_ready()
+            if left < least:
+                yield Barrier(name="plan.eviction.minReadyReplicas", allowed=str(least), enough=str(max(0, left)))
         elif bound is BarrierKind.TOGETHER:
             most = plan.eviction.victims_per_workload
             needed = self._together()
@@ -214,10 +204,6 @@ class _BarrierFinder:
         for name, obstacles in found.items():
             yield from (Barrier(name=name, allowed="0", enough=change, says=says) for says, change in obstacles)
 
-    @property
-    def _replicas(self) -> Iterator[Candidate]:
-        return (victim for victim in self.victims if not moves_as_job(victim.pod, self.context))
-
     def _pdbs(self) -> Iterator[Barrier]:
         drawn = Counter(
             (str(pdb), pdb.disruptions_allowed or 0)
@@ -263,11 +249,6 @@ class _BarrierFinder:
 def _above(name: str, most: int | str, needed: int) -> Iterator[Barrier]:
     if isinstance(most, int) and needed > most:
         yield Barrier(name=name, allowed=str(most), enough=str(needed))
-
-
-def _below(name: str, least: int, left: int) -> Iterator[Barrier]:
-    if left < least:
-        yield Barrier(name=name, allowed=str(least), enough=str(max(0, left)))
 
 
 def _spans(name: str, allowed: float, enough: float) -> Barrier:

@@ -10,8 +10,8 @@ that exist.
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.feasibility.attachments import attachments, replica_attachments, why_attach_limits_unknown
@@ -70,37 +70,29 @@ class EndState:
     coming: tuple[Pod, ...] = ()
 
 
-@dataclass(frozen=True, kw_only=True)
 class _PlanPods:
     """An index of the pods that a plan's controllers own, used to build stand-ins.
 
     `waiting` holds the pending pods by name, and `samples` holds one pod for each `PodKind`.
     """
 
-    cluster: Cluster
-    replacements: Replacements
-    waiting: Mapping[str, Pod] = field(default_factory=dict)
-    samples: Mapping[PodKind, Pod] = field(default_factory=dict)
-
-    @staticmethod
-    def of(plan: Plan, cluster: Cluster, scheduler: Scheduler) -> _PlanPods:
+    def __init__(self, plan: Plan, cluster: Cluster, scheduler: Scheduler) -> None:
+        self.cluster = cluster
+        self.replacements = Replacements(cluster, scheduler)
+        self.waiting = dict[str, Pod]()
+        self.samples = dict[PodKind, Pod]()
         controllers = {entry.controller for entry in plan.entries}
-        waiting = dict[str, Pod]()
-        samples = dict[PodKind, Pod]()
         for pod, of in PlanKinds.of_plan(plan).among(cluster.pods.values()):
             if of.controller not in controllers:
                 continue
-            samples.setdefault(of, pod)
+            self.samples.setdefault(of, pod)
             if pod.node is None and not pod.ended and not pod.terminating:
-                waiting[str(pod)] = pod
-        return _PlanPods(
-            cluster=cluster, replacements=Replacements(cluster, scheduler), waiting=waiting, samples=samples
-        )
+                self.waiting[str(pod)] = pod
 
 
 def end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_SCHEDULER_RULES) -> EndState:
     """Return the cluster as it will be once the rest of the plan has been carried out."""
-    known = _PlanPods.of(plan, cluster, scheduler)
+    known = _PlanPods(plan, cluster, scheduler)
     coming = tuple(_coming(with_current_devices(plan, cluster.pods.values()), known))
     targets = {(entry.controller, entry.target) for entry in plan.entries}
     # A pod nominated to its planned node already has a stand-in there; one nominated elsewhere takes capacity.

@@ -26,6 +26,7 @@ from policies.plans.reservations import (
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
+from policies.values.grouping import grouped
 from policies.values.plans import RELIEF, Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import Group, Pod
 from policies.values.workload_kinds import traits_of
@@ -62,10 +63,7 @@ class GangNeed:
 
 def gang_needs(waiting: Iterable[Pod], cluster: Cluster) -> tuple[GangNeed, ...]:
     """Group pending pods by gang, and return how many pods each gang needs in order to start."""
-    named: dict[str, list[Pod]] = {}
-    for pod in waiting:
-        for group in pod.groups:
-            named.setdefault(str(group), []).append(pod)
+    named = grouped((str(group), pod) for pod in waiting for group in pod.groups)
     if not named:
         return ()
     members = Counter[str]()
@@ -77,7 +75,7 @@ def gang_needs(waiting: Iterable[Pod], cluster: Cluster) -> tuple[GangNeed, ...]
                 placed[str(group)] += (pod.node or pod.nominated_node) is not None
     groups = {str(group): cluster.described(group) for pods in named.values() for group in pods[0].groups}
     return tuple(
-        GangNeed(group=groups[name], waiting=tuple(pods), least=_least(groups[name], members[name], placed[name]))
+        GangNeed(group=groups[name], waiting=pods, least=_least(groups[name], members[name], placed[name]))
         for name, pods in named.items()
     )
 
@@ -192,7 +190,7 @@ def still_wanted(plan: Plan, cluster: Cluster) -> Plan:
 
 def find_loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, ControllerTally]) -> PlanLoss:
     """Return what has become obsolete, as `still_wanted` describes it."""
-    ways = _MoveGraph.of(plan, cluster)
+    ways = _MoveGraph(plan, cluster)
     pins = [(entry, cluster.pods.get(uid)) for uid, entry in plan.pins.items()]
     strays = {entry.uid for entry, pod in pins if pod is not None and pod.node not in {None, entry.target}}
     tied = {entry.uid: needs_room(entry, plan, cluster) for entry, _ in pins if entry.tie}
@@ -240,7 +238,7 @@ def at_stake(plan: Plan, step: PlanEntry, cluster: Cluster) -> tuple[PlanEntry, 
     loss = find_loss(plan, cluster, tallies(plan, cluster))
     if not loss.gone and not loss.fallen:
         return plan.entries
-    ways = _MoveGraph.of(plan, cluster)
+    ways = _MoveGraph(plan, cluster)
     gains = tuple(_gains(plan, loss))
     heirs = tuple(entry for entry in gains if step.source in ways.reach({entry.target or ""}))
     served = ways.reach(entry.target or "" for entry in heirs)
@@ -288,34 +286,21 @@ def _waits(uid: str, cluster: Cluster) -> bool:
 # ---------------------------------------------------------------------- pods no longer expected
 
 
-@dataclass(frozen=True, slots=True)
 class _MoveGraph:
     """A graph of a plan's outstanding moves, used to find which evictions a placement depends on.
 
     Moves are indexed by source node, since `price` may be called 40,000 times for a plan with 200 reservations.
     """
 
-    standing: Sequence[PlanEntry]
-    first: Mapping[str, int]
-    onward: Mapping[str, Sequence[str]]
-    still: Counter[str]
-    all: Counter[str]
-
-    @staticmethod
-    def of(plan: Plan, cluster: Cluster) -> _MoveGraph:
-        standing = tuple(entry for entry in plan.disruptions if victim_is_running(entry, cluster))
-        first = dict[str, int]()
-        onward = dict[str, list[str]]()
-        for at, entry in enumerate(standing):
-            first.setdefault(entry.source or "", at)
-            onward.setdefault(entry.source or "", []).extend([entry.target] if entry.target else [])
-        still, everyone = (Counter(entry.source or "" for entry in steps) for steps in (standing, plan.disruptions))
-        return _MoveGraph(standing, first, onward, still, everyone)
-
-    @property
-    def sources(self) -> set[str]:
-        """The nodes that still have a victim to evict."""
-        return {*self.first}
+    def __init__(self, plan: Plan, cluster: Cluster) -> None:
+        self.standing = tuple(entry for entry in plan.disruptions if victim_is_running(entry, cluster))
+        self.first = dict[str, int]()
+        for at, entry in enumerate(self.standing):
+            self.first.setdefault(entry.source or "", at)
+        self.sources = {*self.first}  # the nodes that still have a victim to evict
+        self.onward = grouped((entry.source or "", entry.target) for entry in self.standing if entry.target)
+        self.still = Counter(entry.source or "" for entry in self.standing)
+        self.all = Counter(entry.source or "" for entry in plan.disruptions)
 
     def reach(self, nodes: Iterable[str]) -> set[str]:
         """Return these nodes and, transitively, the targets of the moves that clear them."""

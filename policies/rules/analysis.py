@@ -339,7 +339,7 @@ def pods_to_size(analysis: SignalAnalysis) -> PodsToSize | None:
     candidates = [pod for node in sorted(nodes) for pod in analysis.bound_pods.on(node)]
     if not candidates:
         return None
-    return PodsToSize.of(candidates, analysis.bound_pods.by_name.values(), analysis.cluster, analysis.evictions.origins)
+    return PodsToSize(candidates, analysis.bound_pods.by_name.values(), analysis.cluster, analysis.evictions.origins)
 
 
 def with_memory(analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: Traces | None) -> SignalAnalysis:

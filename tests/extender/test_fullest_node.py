@@ -10,7 +10,7 @@ from extender.http.packed_calls import score_fullest
 from policies.buoyancy.ranking import Ratings
 from policies.placement.filter import PlacementView
 from policies.placement.immovable_pods import emptiest_zones
-from policies.placement.packing import Packing, choose_fullest_node, choose_fullest_row
+from policies.placement.packing import Packing, choose_fullest_row
 from policies.placement.prioritize import decide_prioritize
 from tests.extender.http.packed_requests import packed
 from tests.extender.scores.ranked import POLICY, Extender, pod
@@ -48,7 +48,6 @@ def test_same_node_as_by_testing_all(seed):
 def test_no_pod_is_packed_before_the_nodes_are_ranked():
     packing = Packing(requested={"n1": 0.5}, zones={}, replicas={}, coming={})
 
-    assert choose_fullest_node(pod("shop"), ["n1"], packing, Ratings(), avoid=()) is None
     assert choose_fullest_row(pod("shop"), np.arange(1), packing, Ratings(), avoid=()) is None
 
 

@@ -191,7 +191,7 @@ def _search(
     candidate: Candidate, intent: Intent, forecast: ClusterForecast, occupancy: Occupancy, *, only: str | None
 ) -> DestinationSearch:
     feasible = _feasible_nodes(candidate, forecast, occupancy, only=only)
-    useful = RemainingNodes.over(feasible.open)
+    useful = RemainingNodes(feasible.open)
     # The gain of a move for load is costly to compute, so it comes last, when few nodes are left. Other gains go first.
     gains = None if intent.for_load else _keep_gainful(candidate, forecast, useful)
     _keep_suitable(candidate, intent, forecast, useful)

@@ -6,13 +6,13 @@ mends spread lowers one excess and raises none, so such moves come to an end.
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 
 import numpy as np
 
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Codes, Counts, Mask, Occupancy
 from policies.feasibility.pod_filters import eligible_nodes
+from policies.feasibility.preferences import spread_term
 from policies.feasibility.violations.base import (
     Check,
     Violation,
@@ -27,31 +27,26 @@ from policies.values.pods import Pod, PodTerm, SpreadConstraint
 from policies.values.resources import Label, LabelSelector
 
 
-@dataclass(frozen=True, slots=True)
 class _Domains:
     """The domains that a constraint counts, numbered from 0. `codes` is -1 for the nodes that it does not count."""
 
-    size: int
-    codes: Codes
-    of_node: Mapping[str | None, int]
-
-
-def _domains(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy) -> _Domains:
-    def number() -> _Domains:
+    def __init__(self, pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy) -> None:
         # A closed node is about to go. As an empty domain it would cause a violation that no move can mend.
         eligible = eligible_nodes(pod, constraint, occupancy) & ~occupancy.rows.named(occupancy.view.closed)
         values, numbers = np.unique(occupancy.rows.codes(constraint.topology_key)[eligible], return_inverse=True)
-        codes = np.full(len(eligible), -1, np.intp)
-        codes[eligible] = numbers
-        pairs = zip(occupancy.rows.row, codes.tolist(), strict=True)
-        return _Domains(len(values), codes, {node: code for node, code in pairs if code >= 0})
+        self.size = len(values)
+        self.codes: Codes = np.full(len(eligible), -1, np.intp)
+        self.codes[eligible] = numbers
+        pairs = zip(occupancy.rows.row, self.codes.tolist(), strict=True)
+        self.of_node: Mapping[str | None, int] = {node: code for node, code in pairs if code >= 0}
 
+
+def _domains(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy) -> _Domains:
     own = pod.constraints
     keys = constraint.topology_key, *(other.topology_key for other in own.spread)
     affinity = (own.node_selector, own.node_terms) if constraint.honour_affinity else None
-    return occupancy.rows.memo(
-        (_Domains, keys, affinity, own.tolerations if constraint.honour_taints else None), number
-    )
+    key = _Domains, keys, affinity, own.tolerations if constraint.honour_taints else None
+    return occupancy.rows.memo(key, lambda: _Domains(pod, constraint, occupancy))
 
 
 class _Skew:
@@ -60,9 +55,8 @@ class _Skew:
     def __init__(self, pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy) -> None:
         self.constraint = constraint
         self.domains = _domains(pod, constraint, occupancy)
-        term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
         of_node = self.domains.of_node
-        matching = occupancy.crowd.matching(term)
+        matching = occupancy.crowd.matching(spread_term(constraint, pod.namespace))
         counted = (other for other in matching if other.node in of_node and remains(other, occupancy))
         self.domain_of = {other.uid: of_node[other.node] for other in counted}
         self.counts = Counter(self.domain_of.values())
@@ -160,10 +154,7 @@ class SpreadCheck(Check):
 
 
 def _terms_of(pod: Pod) -> list[PodTerm]:
-    return [
-        PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
-        for constraint in pod.constraints.spread
-    ]
+    return [spread_term(constraint, pod.namespace) for constraint in pod.constraints.spread]
 
 
 def _violation(group: Sequence[Pod], occupancy: Occupancy) -> Violation | None:

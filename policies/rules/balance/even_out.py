@@ -138,7 +138,7 @@ def _describe(node: str, skew: ReplicaSkew, given: RuleInput) -> str:
 
 
 def _without(nodes: Mask, rejections: Iterable[RejectedNodes]) -> RemainingNodes:
-    left = RemainingNodes.over(nodes.copy())
+    left = RemainingNodes(nodes)
     for rejected in rejections:
         left.close(rejected.rows, rejected.reason)
         if not left.open.any():

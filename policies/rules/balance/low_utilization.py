@@ -5,7 +5,6 @@ nodes that consolidation packs take no pod, and count neither as underused nor i
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
@@ -29,19 +28,10 @@ _TROUBLE: Final = "requests"
 _ROUNDING: Final = 1e-6  # so that 29% of 100 is 29, not 28
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
 class _Levels:
     """The requests and targets of all nodes. Arrays have a row for each resource and a column for each node."""
 
-    resources: tuple[str, ...]
-    allocatable: Amounts
-    requested: Amounts
-    target: Amounts
-    underused: Mask
-    overused: Mask
-
-    @staticmethod
-    def of(settings: LowNodeUtilizationRule, occupancy: Occupancy, packed: Iterable[str] = ()) -> _Levels:
+    def __init__(self, settings: LowNodeUtilizationRule, occupancy: Occupancy, packed: Iterable[str]) -> None:
         names = tuple(settings.thresholds)
         usable = ~occupancy.rows.named((*occupancy.view.unusable, *occupancy.view.closed, *packed))
         allocatable = np.array([occupancy.allocatable(name) for name in names])
@@ -56,15 +46,12 @@ class _Levels:
             average = (requested[:, usable].sum(axis=1) / np.maximum(allocatable[:, usable].sum(axis=1), 1))[:, None]
             low = np.maximum(average - low, 0.0)
             high = np.minimum(average + high, 1.0)
-        target = np.floor(high * allocatable + _ROUNDING).astype(np.int64)
-        return _Levels(
-            resources=names,
-            allocatable=allocatable,
-            requested=requested,
-            target=target,
-            underused=usable & (requested <= low * allocatable + _ROUNDING).all(axis=0),
-            overused=usable & ((requested > target) & (allocatable > 0)).any(axis=0),
-        )
+        self.resources = names
+        self.allocatable: Amounts = allocatable
+        self.requested: Amounts = requested
+        self.target: Amounts = np.floor(high * allocatable + _ROUNDING).astype(np.int64)
+        self.underused: Mask = usable & (requested <= low * allocatable + _ROUNDING).all(axis=0)
+        self.overused: Mask = usable & ((requested > self.target) & (allocatable > 0)).any(axis=0)
 
     def takers(self, pod: Pod, occupancy: Occupancy) -> Mask:
         """Return the nodes that would stay within their targets with this pod."""
@@ -112,7 +99,7 @@ def build(settings: LowNodeUtilizationRule) -> Rule:
 def _propose(settings: LowNodeUtilizationRule, given: RuleInput) -> Iterator[Proposal]:
     """Yield a proposal for each move that a node above a target needs, starting with the fullest node."""
     occupancy = given.occupancy
-    levels = _Levels.of(settings, occupancy, packed_nodes(given.context))
+    levels = _Levels(settings, occupancy, packed_nodes(given.context))
     underused = int(np.count_nonzero(levels.underused))
     if underused <= settings.number_of_nodes:
         return

@@ -5,7 +5,6 @@ A JVM can be Ready long before it is fast. Its miss then ends by itself, and say
 
 import math
 from collections.abc import Sequence
-from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Final
 
@@ -16,7 +15,6 @@ from policies.objectives.evaluation import Objective
 from policies.rules.analysis import SignalAnalysis
 from policies.values.pods import Pod
 from policies.values.resources import CPU
-from policies.values.signals import Floats
 
 _LONGEST_WARM_UP: Final = 1800.0  # seconds
 _ENOUGH_HISTORY: Final = 540.0  # seconds; nearly all of the shortest that a policy asks for
@@ -39,22 +37,16 @@ class WarmUp(Enum):
     UNDER_WAY = auto()
 
 
-@dataclass(frozen=True, slots=True)
 class RecentLatency:
     """A pod's usable samples, oldest first. Latency is `ln(measured / objective)`, so above 0 is a miss.
 
     With the kubelets or metrics-server, the history begins only when the process starts.
     """
 
-    times: Floats
-    latencies: Floats
-    history_begins: float
-
-    @staticmethod
-    def of(objective: Objective, index: int) -> RecentLatency:
-        times, slacks = objective.slack_history(index)
-        latencies = log_ratios(slacks - objective.slo.evict_below)
-        return RecentLatency(times, latencies, history_begins=objective.samples.times.item(0))
+    def __init__(self, objective: Objective, index: int) -> None:
+        self.times, slacks = objective.slack_history(index)
+        self.latencies = log_ratios(slacks - objective.slo.evict_below)
+        self.history_begins: float = objective.samples.times.item(0)
 
     def is_falling(self) -> bool:
         """Return whether the pod has become faster, and has not become slower again."""
@@ -86,7 +78,7 @@ def settled_misses(seen: SignalAnalysis) -> set[str]:
     found = set[str]()
     for objective in seen.objectives:
         for index in np.flatnonzero(objective.verdicts.trouble & objective.verdicts.breaching).tolist():
-            recent = RecentLatency.of(objective, index)
+            recent = RecentLatency(objective, index)
             ages = recent.times[-1] - recent.times[recent.latencies > 0]
             if ((span <= ages) & (ages <= 2 * span + objective.slo.window)).any():
                 found.update(pod.uid for pod in objective.subjects[index].pods)
@@ -100,7 +92,7 @@ def pods_getting_faster(seen: SignalAnalysis, objective: Objective) -> set[str]:
     for index in np.flatnonzero(objective.verdicts.breaching).tolist():
         pods = objective.subjects[index].pods
         is_young = seen.cluster.now - _newest_ready_since(pods) < _LONGEST_WARM_UP
-        if is_young and judge_warm_up(seen, pods, RecentLatency.of(objective, index)) is WarmUp.UNDER_WAY:
+        if is_young and judge_warm_up(seen, pods, RecentLatency(objective, index)) is WarmUp.UNDER_WAY:
             found.update(pod.uid for pod in pods if (pod.ready_since or math.inf) <= youngest)
     return found
 

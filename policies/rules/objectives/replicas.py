@@ -127,7 +127,7 @@ def _replicas(
         pod = max(pods, key=lambda sibling: use[sibling.node or ""])
         node = pod.node or ""
         spare = slack - slo.evict_below
-        recent = RecentLatency.of(objective, index) if spare < 0 else None
+        recent = RecentLatency(objective, index) if spare < 0 else None
         yield Replica(
             pod=pod,
             node=node,

@@ -122,7 +122,7 @@ def _check_landing(check: Check, victim: Victim, forecast: ClusterForecast) -> R
     if not harmful:
         return None
     possible = possible_nodes(candidate.pod, replacement, occupancy, surge=candidate.surge)
-    left = RemainingNodes.over(possible)
+    left = RemainingNodes(possible)
     for rejected in harmful:
         left.close(rejected.rows, rejected.reason)
     if not left.reasons:

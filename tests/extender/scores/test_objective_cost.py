@@ -7,9 +7,12 @@ import pytest
 from extender.caches import decode_report
 from policies.buoyancy.expected_use import HISTORY_POINTS
 from policies.buoyancy.node_scores import NodeSlacks
+from policies.buoyancy.ranking import Ratings
 from policies.eviction.context import EvictionContext
 from policies.placement.immovable_pods import Gathering, choose_pinned_node
+from policies.placement.prioritize import ranked_scores
 from policies.placement.saved_ranking import rank_snapshot
+from policies.placement.siblings import no_siblings
 from policies.scope import kind_of, workload_of
 from policies.values.tolerances import CurvePoint, Service
 from sources.kube.report.objective_limits import TOLERANCES, encode_tolerances
@@ -133,7 +136,8 @@ def test_snapshot_is_ranked_and_described_as_by_the_extender():
         deviations={"cpu": dict.fromkeys(cluster.pods, (0.0,) * HISTORY_POINTS)},
     )
 
-    assert saved.scores(pod("shop"), saved.rows_of(cpu)).tolist() == one.scores([*cpu])
+    scores = ranked_scores(pod("shop"), saved.rows_of(cpu), saved, ratings=Ratings(), siblings_of=no_siblings)
+    assert scores.tolist() == one.scores([*cpu])
     assert saved.describe("n1")["cpu"]["tolerated"] == 0.6
 
 

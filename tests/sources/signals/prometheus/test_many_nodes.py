@@ -84,7 +84,7 @@ def test_the_memory_of_their_siblings_is_read_by_name_too():
         for at in range(5)
         for app in range(900)
     ]
-    wanted = PodsToSize.of(pods[:900], pods, make_cluster(NODES.values(), pods), ())
+    wanted = PodsToSize(pods[:900], pods, make_cluster(NODES.values(), pods), ())
 
     with reader(source, pods=wanted.names) as signals:
         assert len(signals.pods("memory", NOW).objects) == 4_500
