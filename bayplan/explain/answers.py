@@ -10,7 +10,6 @@ import click
 from bayplan.cluster.load import estimates_pressure, reported_users
 from bayplan.exits import ClusterUnreachable
 from bayplan.explain.drains import explain_drain
-from bayplan.explain.if_enrolled import explain_if_enrolled
 from bayplan.explain.inputs import Inputs, Json, LiveInputs
 from bayplan.explain.listed import as_judged_in, explain_listing
 from bayplan.explain.namespaced import choose_workload
@@ -27,10 +26,16 @@ from policies.buoyancy.saturation import above
 from policies.eviction.benefit import describe_effect, verdict_of
 from policies.eviction.checks.limits import LIMITS
 from policies.eviction.checks.order import state_under
+from policies.eviction.checks.pod import SCOPE
 from policies.eviction.checks.workload import ROLLOUT
 from policies.eviction.reservations import landed_on
-from policies.explain.evaluation import EvictionCase, EvictionVerdict, judge_eviction
-from policies.explain.rule_reasons import why_not_proposed
+from policies.explain.evaluation import (
+    EvictionCase,
+    EvictionVerdict,
+    judge_eviction,
+    lasting_refusals,
+    why_not_proposed,
+)
 from policies.explain.waiting import why_no_room_is_made
 from policies.explain.what_if import nearest_changes
 from policies.objectives.evaluation import soft_limit
@@ -39,7 +44,7 @@ from policies.plans.node_bound_pods import describe_growth, tie_of
 from policies.plans.unreserved import is_unreserved, why_out_of_reach
 from policies.rules.analysis import SignalAnalysis, pod_scores
 from policies.rules.load.throttling import limit_troubles
-from policies.scope import PodScope
+from policies.scope import PodScope, is_fargate
 from policies.values.cluster import RECORDS
 from policies.values.evictions import Action, Benefit, EvictionRecord, ObstacleKind, Refusal, Scope, Verdict
 from policies.values.messages import finding_of
@@ -97,7 +102,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         "higherRequests": explain_requests(inputs, case, [pod]),
         "eviction": findings.complete(_eviction(case, pod), pod)
         | {"whatIf": [asdict(change) for change in nearest_changes(case, pod.uid)]}
-        | ({} if inputs.chosen.installed else explain_if_enrolled(case, pod)),
+        | ({} if inputs.chosen.installed else _if_enrolled(case, pod)),
         "ownLimits": limit_troubles(pod, _cores(inputs, case, pod)),
         "replacement": replacement_differences(pod, case.context.cluster, scheduler),
         "series": [*_slack_series(case, pod), *_node_series(case, pod.node, pod=pod, traces=inputs.traces)],
@@ -110,6 +115,22 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
             record for record in inputs.records if pod.uid in {record.pod_uid, record.verification.replacement_uid}
         ),
     }
+
+
+def _if_enrolled(case: EvictionCase, pod: Pod) -> Json:
+    """If only its scheduler or enrolment keeps a pod out of scope, return the checks that would keep it once enrolled.
+
+    That bridges `explain`, which takes a cluster as it is, and `assess`, which takes Bayplan as installed everywhere.
+    `ifEnrolled.rails` is None if the pod's other replicas were not read.
+    """
+    node = case.context.cluster.nodes.get(pod.node or "")
+    if not case.context.scope.only_scheduler_differs(pod) or (node is not None and is_fargate(node)):
+        return {}
+    enrolled = replace(case.context, observing=True, hypothetical=True)
+    checks = [refusal.check for refusal in lasting_refusals(pod, enrolled)]
+    if SCOPE in checks:  # its workload opts out, so `assess` agrees
+        return {}
+    return {"ifEnrolled": {"rails": None if pod.uid in case.siblings_unknown else checks}}
 
 
 def _cores(inputs: Inputs, case: EvictionCase, pod: Pod) -> float | None:

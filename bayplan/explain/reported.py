@@ -84,9 +84,8 @@ class ServiceFindings:
         }
 
     def _unevaluated_rules(self, pod: Pod) -> list[str]:
-        analysis = self._case.analysis
         context = self._case.context
-        if analysis is not None and analysis.contention.headroom_of(pod.node or "") is not None:
+        if self._case.is_measured(pod.node or ""):
             return []
         return [
             rule.name

@@ -118,7 +118,6 @@ class SavedInputs:
         return frozenset(uid for uid, ref in cluster.workload_of.items() if ref in short)
 
     def find(self, _kind: str, _namespace: str, _name: str) -> Cluster:
-        """Return the whole cluster."""
         return self.snapshot.cluster
 
     def placement(self, pod: Pod | None) -> Json | None:

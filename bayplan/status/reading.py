@@ -4,7 +4,7 @@ Each part is read on its own. A part that cannot be read is null, and `missing` 
 """
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
 from functools import partial
@@ -375,7 +375,8 @@ def _budgets(policy: Policy, records: Sequence[EvictionRecord], now: float) -> l
 def _refusals(report: Json) -> list[Json]:
     """Return how often each safety check refused in the last cycle and in all cycles, the most frequent first."""
     run = report.get("lastRun") or {}
-    totals = dict(_counts_under("refusals/", report.get("totals") or {}))
+    counters = report.get("totals") or {}
+    totals = {key.removeprefix("refusals/"): count for key, count in counters.items() if key.startswith("refusals/")}
     last = run.get("refusals") or {}
     examples = {decision["rail"]: decision for decision in reversed(run.get("decisions") or ()) if "rail" in decision}
     checks = sorted({*totals, *last}, key=lambda check: (-last.get(check, 0), -totals.get(check, 0), check))
@@ -383,7 +384,3 @@ def _refusals(report: Json) -> list[Json]:
         {"rail": check, "lastCycle": last.get(check, 0), "total": totals.get(check, 0), "example": examples.get(check)}
         for check in checks
     ]
-
-
-def _counts_under(prefix: str, totals: Mapping[str, int]) -> Iterator[tuple[str, int]]:
-    return ((key.removeprefix(prefix), count) for key, count in totals.items() if key.startswith(prefix))

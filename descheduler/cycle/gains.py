@@ -8,7 +8,7 @@ from typing import Final
 from descheduler.cycle.state import CycleState, settling_time, slack_after_moves
 from policies.buoyancy.contention import without_departed
 from policies.eviction.benefit import MeasuredUse
-from policies.rules.analysis import SignalAnalysis, arithmetic
+from policies.rules.analysis import SignalAnalysis
 from policies.totals.adding import add_rows
 from policies.totals.following import Readings, recent_moves
 from policies.totals.gains import count_gains
@@ -58,9 +58,7 @@ def _known_use(seen: SignalAnalysis, resource: str, replacements: Mapping[str, M
 def node_use(seen: SignalAnalysis, resource: str) -> dict[str, float]:
     """Return the newest score, without pressure, of each node that is measured."""
     # Corrected for evictions only: other departures are read just for the nodes that may give a pod.
-    saturation = without_departed(
-        seen.saturation, seen.evictions.departures, arithmetic=arithmetic(seen.policy.signals)
-    )
+    saturation = without_departed(seen.saturation, seen.evictions.departures, signals=seen.policy.signals)
     layer = saturation.resources.index(resource)
     usable = saturation.whole[layer, :, -1] & saturation.verified[layer]
     used = saturation.scores[layer, :, -1] - saturation.pressure[layer, :, -1]

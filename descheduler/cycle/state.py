@@ -240,7 +240,7 @@ class CycleState:
         samples = replace(
             self.samples,
             saturation=analysis.present_saturation(self.analysis),
-            rate_windows=analysis.arithmetic(self.policy.signals).rate_windows,
+            rate_windows={name: signal.rate_window for name, signal in self.policy.signals.resources.items()},
             since=self.cluster.now - self.policy.signals.stale_after,
             assumed={turn.pod.uid for turn in turns},
         )

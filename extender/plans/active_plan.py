@@ -188,8 +188,8 @@ class ClaimTracker:
 
         That happens if the watch lags, or if the extender has only just refused the pod in an earlier attempt.
         """
-        last = self._waiting.of(claim.uid)
-        return claim.differs(self._cache.waiter(claim.uid)) or (last is not None and not claim.differs(last.pod))
+        last = self._waiting.of(claim.pod.uid)
+        return claim.differs(self._cache.waiter(claim.pod.uid)) or (last is not None and not claim.differs(last.pod))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -22,7 +22,7 @@ from policies.placement.filter import FilterDecision
 from policies.placement.filter_reasons import Reason
 from policies.plans.active_plan import ObeyedPlan, PlanInForce
 from policies.plans.claims import Claims
-from policies.plans.pod_view import HeldPodCount, PodPlanView, is_held, pod_plan_view
+from policies.plans.pod_view import PodPlanView, is_held, pod_plan_view
 from policies.values.cluster import Node
 from policies.values.plans import Plan, PlanPhase, PlanSlot
 from policies.values.pods import Pod
@@ -135,10 +135,10 @@ class PlanTracker:
         if force is None or not self.active_plan.in_force(now):
             return None
         uid = pod.uid
-        crowd = HeldPodCount(others=self.waiting.held(beside=uid), most=most_held, already=self.waiting.is_held(uid))
+        free_places = most_held - self.waiting.held(beside=uid)
         # A pod in kube-scheduler's back-off could otherwise miss every pause between two blocking runs.
         blocked = self.active_plan.holds_everybody(now) and not self.waiting.waited_before(uid, force.plan.uid)
-        held = is_held(force.plan, crowd, everybody=blocked)
+        held = is_held(force.plan, everybody=blocked, already=self.waiting.is_held(uid), free_places=free_places)
         plan_view = pod_plan_view(pod, force, self._claiming.claims, nodes=self._cache.nodes, held=held)
         kind = plan_view.kind
         return plan_view if held or kind is None else replace(plan_view, rivals=self.waiting.alike(kind, beside=uid))

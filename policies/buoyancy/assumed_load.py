@@ -40,29 +40,12 @@ type Shape = tuple[int | None, ...]
 _LEAST_MEASURED: Final = 0.5  # replicas; dividing by less would magnify the first samples of a new workload
 
 
-@dataclass(frozen=True, slots=True)
-class LoadChange:
-    """A change in a node's expected usage at a time (Unix seconds); negative for a pod that ended."""
-
-    at: float
-    use: float
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SampleWindow:
     """The time of the newest sample of a node's resource, and the window of its rate."""
 
     newest: float
     rate_window: float
-
-
-@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
-class LoadChanges:
-    """A batch of load changes, as parallel arrays of node rows, times and signed usage."""
-
-    rows: NDArray[np.intp]
-    at: Floats
-    use: Floats
 
 
 def unseen_share(at: float, sampling: SampleWindow) -> float:
@@ -77,20 +60,25 @@ def unseen_share(at: float, sampling: SampleWindow) -> float:
     return max(0.0, 1.0 - age / sampling.rate_window) if sampling.rate_window > 0 else 0.0
 
 
-def assumed_node_load(changes: Iterable[LoadChange], *, sampling: SampleWindow, full_capacity: float) -> float:
-    """Return the assumed load of one node and resource. `full_capacity` is the capacity at a score of 1."""
-    total = sum(change.use * unseen_share(change.at, sampling) for change in changes)
+def assumed_node_load(changes: Iterable[tuple[float, float]], *, sampling: SampleWindow, full_capacity: float) -> float:
+    """Return the assumed load of one node and resource. `full_capacity` is the capacity at a score of 1.
+
+    A change is a time (Unix seconds) and a usage, which is negative for a pod that ended.
+    """
+    total = sum(use * unseen_share(at, sampling) for at, use in changes)
     load = total / full_capacity if full_capacity > 0 else 0.0
     return load if math.isfinite(load) else 0.0
 
 
-def assumed_loads(changes: LoadChanges, *, newest: Floats, rate_window: float, full_capacity: Floats) -> Floats:
-    """Compute `assumed_node_load` for all nodes; `newest` and `full_capacity` have one element per node."""
+def assumed_loads(
+    rows: NDArray[np.intp], at: Floats, use: Floats, *, newest: Floats, rate_window: float, full_capacity: Floats
+) -> Floats:
+    """Compute `assumed_node_load` for all nodes. The first three arrays are by change, and the others by node."""
     with np.errstate(all="ignore"):  # non-finite results become 0 below
-        age = newest[changes.rows] - changes.at
+        age = newest[rows] - at
         seen = np.clip(age / rate_window, 0.0, 1.0) if rate_window > 0 else np.ones_like(age)
         unseen = np.where(age < 0, 1.0, 1.0 - seen)
-        total = np.bincount(changes.rows, weights=changes.use * unseen, minlength=len(newest))
+        total = np.bincount(rows, weights=use * unseen, minlength=len(newest))
         load = total / full_capacity
     return np.where(np.isfinite(load) & (full_capacity > 0), load, 0.0)
 
@@ -227,7 +215,9 @@ class LoadEstimator(ExpectedUse):
             signal = self.signals.resources[resource]
             if signal.additive and known:
                 loads[k] = assumed_loads(
-                    LoadChanges(rows=rows, at=at, use=np.array([self._signed(turn, resource) for turn in known])),
+                    rows,
+                    at,
+                    np.array([self._signed(turn, resource) for turn in known]),
                     newest=newest_samples(self.saturation, k),
                     rate_window=signal.rate_window,
                     full_capacity=self.capacities(resource),
@@ -255,7 +245,7 @@ class LoadEstimator(ExpectedUse):
             newest=newest if np.isfinite(newest) else self.saturation.now, rate_window=signal.rate_window
         )
         room = full_capacity(self.nodes.get(node), resource, Anchors(signal.zero, signal.full))
-        changes = (LoadChange(turn.at, self._signed(turn, resource)) for turn in turns)
+        changes = ((turn.at, self._signed(turn, resource)) for turn in turns)
         return assumed_node_load(changes, sampling=sampling, full_capacity=room)
 
     def _signed(self, turn: PodTransition, resource: str) -> float:

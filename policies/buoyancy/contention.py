@@ -4,7 +4,7 @@ A resource without a fresh value is left out of every maximum. If none remains, 
 """
 
 import math
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -12,6 +12,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.buoyancy.saturation import TOLERANCE, Flags, Saturation, above, below
+from policies.model.signals import Signals
 from policies.values.signals import Floats
 
 NOTABLE_SHARE: Final = 0.05  # of a node's capacity; smaller changes are ordinary churn
@@ -99,14 +100,6 @@ class Departure:
     scores: Mapping[str, float] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ResourceArithmetic:
-    """Which resources can be added and subtracted, and how far back each one's rate looks (seconds)."""
-
-    additive: Collection[str]
-    rate_windows: Mapping[str, float]
-
-
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class DepartedLoad:
     """The recent scores of a pod that has left a node. `evicted` means that a `Departure` stands for it too.
@@ -125,7 +118,7 @@ def without_departed(
     saturation: Saturation,
     departures: Iterable[Departure],
     *,
-    arithmetic: ResourceArithmetic,
+    signals: Signals,
     gone: Iterable[DepartedLoad] = (),
 ) -> Saturation:
     """Return the saturation without the load of pods that have left.
@@ -137,7 +130,7 @@ def without_departed(
     """
     if not len(saturation.times):
         return saturation
-    since = _seen_before(saturation, arithmetic)  # records are kept for a day
+    since = _seen_before(saturation, signals)  # records are kept for a day
     evicted = [departure for departure in departures if departure.at >= since and departure.node in saturation.row]
     left = [departed for departed in gone if departed.node in saturation.row and len(departed.scores)]
     if not (evicted or left):
@@ -146,8 +139,9 @@ def without_departed(
     for departure in evicted:
         row = saturation.row[departure.node]
         for k, resource in enumerate(saturation.resources):
-            share = _unseen(saturation, k, row, departure.at, window=arithmetic.rate_windows.get(resource, 0.0))
-            part = departure.scores.get(resource) if resource in arithmetic.additive else None
+            signal = signals.resources[resource]
+            share = _unseen(saturation, k, row, departure.at, window=signal.rate_window)
+            part = departure.scores.get(resource) if signal.additive else None
             recorded[k, row] += _taken(share, part)
             peak[k, row] += _taken(np.ceil(share), part)
     for departed in left:
@@ -177,11 +171,12 @@ def _subtract_load(saturation: Saturation, taken: Floats, *, peak: Floats) -> Sa
     return replace(saturation, scores=scores, pressure=pressure, doubt=doubt, whole=saturation.whole & ~dropped)
 
 
-def _seen_before(saturation: Saturation, arithmetic: ResourceArithmetic) -> float:
+def _seen_before(saturation: Saturation, signals: Signals) -> float:
     """Return a time before which every eviction's effect shows in full in every evaluation."""
     newest = saturation.newest_sample[np.isfinite(saturation.newest_sample)]
     lag = saturation.now - newest.min(initial=saturation.now)
-    return float(saturation.times[0] - lag - max(arithmetic.rate_windows.values(), default=0.0) - saturation.step)
+    window = max((signal.rate_window for signal in signals.resources.values()), default=0.0)
+    return float(saturation.times[0] - lag - window - saturation.step)
 
 
 def _unseen(saturation: Saturation, k: int, row: int, at: float, *, window: float) -> Floats:

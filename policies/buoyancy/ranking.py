@@ -153,7 +153,6 @@ class RiskRanking:
         return np.fromiter(map(self.row.get, nodes, repeat(-1)), np.intp, len(nodes))
 
     def count_overloaded(self, rows: NDArray[np.intp]) -> int:
-        """Return how many of the nodes are overloaded now."""
         return int(np.count_nonzero(self._overloaded.take(rows)))
 
     def risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:

@@ -38,6 +38,7 @@ NOT_PROPOSED: Final = "not-proposed"
 
 What to do: Run `bayplan explain pod` with `-o wide` to see why.
 """
+NOT_MEASURED: Final = "its node is not measured"
 _MAY_LAST, _MAY_LAST_IN_PLANS = (
     tuple(check for check in checks if check.lasts or check.duration >= RefusalDuration.OPEN_ENDED)
     for checks in (SAFETY_CHECKS, PLAN_CHECKS)
@@ -91,6 +92,9 @@ class EvictionCase:
             past_memory_failure=past_memory_failure(seen, self.past_memory),
         )
         return with_pod_use(seen, self.pod_use)
+
+    def is_measured(self, node: str) -> bool:
+        return self.analysis is not None and self.analysis.contention.headroom_of(node) is not None
 
     @cached_property
     def proposals(self) -> tuple[Proposal, ...]:
@@ -162,7 +166,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         for proposal in case.proposals
         if proposal.node == candidate.node or (ref is not None and proposal.workload == ref)
     )
-    measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
+    measured = case.is_measured(candidate.node)
     obstacle = find_obstacle(candidate, context) or ask_for_obstacle(candidate, context)
     return EvictionVerdict(
         proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
@@ -243,3 +247,15 @@ def lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
         for protection in found
         if protection.hold is not None and protection.hold >= RefusalDuration.OPEN_ENDED
     )
+
+
+def why_not_proposed(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> Iterator[tuple[str, str]]:
+    """Yield the name and the reason of each enabled rule that neither proposes nor declines the pod."""
+    context = case.context
+    heard = {candidate.rule for candidate, _ in verdict.wanted} | {proposal.rule for proposal in verdict.declined}
+    for rule in rules_for(context.policy):
+        if rule.name in heard:
+            continue
+        given = RuleInput(context.cluster, context.policy, None, context, rule.settings)
+        unknown = rule.needs_signals and not case.is_measured(pod.node or "")
+        yield rule.name, given.why_not_covered(pod) or (NOT_MEASURED if unknown else rule.otherwise)

@@ -24,12 +24,8 @@ from policies.values.state_signs import CLIENT_SIDECARS
 
 _TIMES_USAGE: Final = 2
 _MARGIN: Final = 1.1  # so that noise in the usage does not bring the advice back
-_STEPS: Final = (
-    (100, 10),
-    (1000, 50),
-    (2000, 100),
-    (math.inf, 500),
-)  # millicores: up to the first, round to the second
+# Millicores: up to the first, round to the second.
+_STEPS: Final = ((100, 10), (1000, 50), (2000, 100), (math.inf, 500))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

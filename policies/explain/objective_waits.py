@@ -23,6 +23,7 @@ from policies.explain.situation import BlockedMove, Situation
 from policies.model.rules.load import SOFT_SLO
 from policies.rules.objectives.looks import is_look_due, look_interval
 from policies.values.evictions import EvictionRecord
+from policies.values.grouping import group_by
 from policies.values.service_states import ServiceState, state_of
 
 
@@ -33,26 +34,21 @@ def objective_lines(situation: Situation, names: Iterable[str]) -> Iterator[Wait
     if not unmet:
         return
     rules = objective_rules(situation.policy)
-    records: dict[str, list[EvictionRecord]] = {}
-    for record in situation.records:
-        if record.rule in rules:
-            name = service_in(services, record.reason if record.sufferers else str(record.workload))
-            records.setdefault(name, []).append(record)
-    blocked: dict[str, list[BlockedMove]] = {}
-    for block in situation.reported.blocked:
-        if block.rule in rules:
-            blocked.setdefault(service_in(services, *block.texts), []).append(block)
+    moves = (record for record in situation.records if record.rule in rules)
+    records = group_by(moves, lambda move: service_in(services, move.reason if move.sufferers else str(move.workload)))
+    blocks = (block for block in situation.reported.blocked if block.rule in rules)
+    blocked = group_by(blocks, lambda block: service_in(services, *block.texts))
 
     free_at = limits_free_at(situation) if situation.reported.misses else {}
     for name in sorted(unmet, key=lambda name: (-services[name].missing, name)):
         if state_of(services[name]) is not ServiceState.MISSED:
             # While its only replica is being replaced, a service is not measured.
-            if moving := move_under_way(records.get(name, [])):
+            if moving := move_under_way(records.get(name, ())):
                 yield Wait("objective", name, f"{name} missed its objective", moving)
             continue
         worst = services[name].worst
         trouble = f"{name} misses its objective" + (f" ({worst})" if worst else "")
-        following = _next_for_miss(situation, name, records.get(name, []), blocked.get(name, []), free_at)
+        following = _next_for_miss(situation, name, records.get(name, ()), blocked.get(name, ()), free_at)
         yield Wait("objective", name, trouble, following)
 
 

@@ -14,6 +14,7 @@ from numpy.typing import NDArray
 
 from policies.feasibility.attachments import AttachedVolumes, attached_volumes
 from policies.values.cluster import NAMESPACES, Cluster, Node, Taint
+from policies.values.grouping import group_by
 from policies.values.index import ClusterIndex, PodGroup, labels_key
 from policies.values.indexer import changed_keys, derive
 from policies.values.pods import Pod, PodTerm
@@ -201,18 +202,15 @@ class PodIndex:
 
     def _index_pods(self) -> None:
         for pod in self._unindexed:
-            self._index_pod(pod)
+            key = labels_key(pod)
+            group = self._groups.get(key)
+            if group is None:
+                group = self._groups[key] = []
+                self._by_namespace.setdefault(pod.namespace, []).append(group)
+                for label in pod.labels.items():
+                    self._by_label.setdefault(label, []).append(group)
+            group.append(pod)
         self._unindexed.clear()
-
-    def _index_pod(self, pod: Pod) -> None:
-        key = labels_key(pod)
-        group = self._groups.get(key)
-        if group is None:
-            group = self._groups[key] = []
-            self._by_namespace.setdefault(pod.namespace, []).append(group)
-            for label in pod.labels.items():
-                self._by_label.setdefault(label, []).append(group)
-        group.append(pod)
 
     def _index_term(self, term: PodTerm, pods: Iterable[Pod]) -> None:
         for label in _needed_labels(term.selector) or (None,):
@@ -296,13 +294,10 @@ def _needed_labels(selector: LabelSelector | None) -> tuple[Label, ...]:
     return () if selector is None else selector.needed()
 
 
-def _anti_affinity_terms(pods: Iterable[Pod]) -> Iterator[tuple[PodTerm, list[Pod]]]:
+def _anti_affinity_terms(pods: Iterable[Pod]) -> Iterator[tuple[PodTerm, tuple[Pod, ...]]]:
     """Yield each pod template's anti-affinity terms once, together with the pods that share them."""
-    templates: dict[int, list[Pod]] = {}
-    for pod in pods:
-        if pod.constraints.anti_affinity:
-            templates.setdefault(id(pod.constraints), []).append(pod)
-    for members in templates.values():
+    repelling = (pod for pod in pods if pod.constraints.anti_affinity)
+    for members in group_by(repelling, lambda pod: id(pod.constraints)).values():
         for term in members[0].constraints.anti_affinity:
             yield term, members
 
@@ -389,7 +384,6 @@ class Occupancy:
         return frozenset(self._leaving)
 
     def stays(self, pod: Pod) -> bool:
-        """Return whether a pod is neither terminating nor marked as leaving."""
         return not pod.terminating and pod.uid not in self._leaving
 
     def staying_rows(self, term: PodTerm, *, besides: Pod) -> NDArray[np.intp]:

@@ -168,8 +168,6 @@ def _checks_for(view: PlacementView, offered: Collection[str]) -> tuple[Check, .
     """Return the checks that apply to the pod, in order."""
     if view.plan is not None and view.plan.planned and view.plan.destination(offered) is not None:
         return _CHECKS_OF_PLANNED_POD
-    if view.reserved is NOTHING_RESERVED:
-        return _CHECKS_WITHOUT_RESERVED_NODES
     if (own := view.reserved.own) is not None and own.record.is_correction and own.node in offered:
         return _CHECKS_OF_CORRECTION
     return CHECKS
@@ -463,39 +461,27 @@ def check_awaiting(pod: Pod, nodes: CandidateNodes, view: PlacementView) -> tupl
 # A plan has been verified as a whole, and fails if a pod takes another's room. So these may refuse every node.
 # `check_destination` must see the whole request, because its size tells whether kube-scheduler sent only a sample.
 _PLAN_CHECKS: Final = (check_destination, check_hold, check_reservations, check_plan_anti_affinity)
-# kube-scheduler preempts only if no node passes. So this check never gives way either, and precedes those that do.
-_PLACEHOLDER_CHECKS: Final = (check_placeholders,)
-# A replacement might fail to start on another architecture. Its old node is better, so this precedes steering.
-_PLATFORM_CHECKS: Final = (_check_platform,)
-# A replacement that returns to its old node makes the eviction useless, so that is ruled out first. Its topology spread
-# is its owner's rule, and so wins over our wish for a measured node. Both win over the load, which may soon change.
-# `check_left_out` gives way if only overloaded nodes would remain.
-_STEERING_CHECKS: Final = (check_steering, check_surge, check_left_out)
-# Only `maxRefusedNodes` may be refused for overload. Nodes with a bad condition go first, and use up none of those.
-# That check also gives way if only overloaded nodes would remain.
-_LOAD_CHECKS: Final = (check_conditions, check_overload)
-# Room is kept for pods that may never come. That must not push a pod onto an overloaded node, so this follows the load.
-_KEPT_ROOM_CHECKS: Final = (check_kept_room,)
-# The first of these leaves a single node, so it must choose among those that all checks above accept. The second is the
-# weakest wish: it only keeps a pod off the nodes that wait for another pod's replacement.
-_RESERVED_NODE_CHECKS: Final = (check_checked_node, check_awaiting)
-
 CHECKS: Final[tuple[Check, ...]] = (
     *_PLAN_CHECKS,
-    *_PLACEHOLDER_CHECKS,
-    *_PLATFORM_CHECKS,
-    *_STEERING_CHECKS,
-    *_LOAD_CHECKS,
-    *_KEPT_ROOM_CHECKS,
-    *_RESERVED_NODE_CHECKS,
-)
-# Usually no node is reserved for a replacement. Two of the groups can then refuse nothing, and are skipped for speed.
-_CHECKS_WITHOUT_RESERVED_NODES: Final[tuple[Check, ...]] = (
-    *_PLAN_CHECKS,
-    *_PLACEHOLDER_CHECKS,
-    *_STEERING_CHECKS,
-    *_LOAD_CHECKS,
-    *_KEPT_ROOM_CHECKS,
+    # kube-scheduler preempts only if no node passes. So this check never gives way either, and precedes those that do.
+    check_placeholders,
+    # A replacement might fail to start on another architecture. Its old node is better, so this precedes steering.
+    _check_platform,
+    # A replacement that returns to its old node makes the eviction useless, so that is ruled out first. Its topology
+    # spread is its owner's rule, and so wins over our wish for a measured node. Both win over the load, which may
+    # soon change.
+    check_steering,
+    check_surge,
+    check_left_out,
+    # Only `maxRefusedNodes` may be refused for overload. Nodes with a bad condition go first, and use up none of those.
+    check_conditions,
+    check_overload,
+    # Room is kept for pods that may never come. That must not push a pod onto an overloaded node, so it follows load.
+    check_kept_room,
+    # This leaves a single node, so it must choose among those that all checks above accept.
+    check_checked_node,
+    # This is the weakest wish: it only keeps a pod off the nodes that wait for another pod's replacement.
+    check_awaiting,
 )
 # A correction may return a pod to the busy node that its workload is steered away from.
 _CHECKS_OF_CORRECTION: Final[tuple[Check, ...]] = (*_PLAN_CHECKS, _check_correction)

@@ -40,7 +40,6 @@ SUNK: Final = "dropped: the node would stay overloaded even without the preempte
 _UNKNOWN: Final = math.inf
 # Added per victim, as in kube-scheduler: more victims would free more, but fewer are preferred.
 _COST_PER_VICTIM: Final = 2**31
-_GAIN_BOUND: Final = itemgetter(0)
 _STARTS_WITHIN: Final = 60.0  # seconds; arbitrary. A pod that takes longer may belong to a rollout that is stuck.
 OUTRANKED: Final = "dropped: another node costs less or gains more"
 
@@ -178,14 +177,14 @@ def _promised(options: Sequence[PreemptionOption], view: PlacementView) -> dict[
 
 
 def _weigh(options: Sequence[PreemptionOption], view: PlacementView) -> PreemptDecision:
-    scales = _GainScorer.of(view)
     sunk: dict[str, str] = {}
     for group in _by_cost(_fewest_pdb_violations(options), view.steered):
-        weighed = _weighed(group, scales)
+        weighed = _weighed(group, view)
         sunk |= {node: SUNK for node, gain in weighed.items() if gain is None}
         gains = {node: gain for node, gain in weighed.items() if gain is not None}
         if gains:
-            kept = _best(gains) if group[0].priorities else [*gains]
+            _, best = min((-gain, node) for node, gain in gains.items())  # ties go by name, not by request order
+            kept = [best] if group[0].priorities else [*gains]
             return PreemptDecision(kept=kept, dropped=_outranked(options, kept) | sunk)
     return PreemptDecision(dropped=_outranked(options, ()) | sunk, held=bool(options))
 
@@ -196,22 +195,22 @@ def _fewest_pdb_violations(options: Sequence[PreemptionOption]) -> list[Preempti
     return [option for option in options if not option.priorities or option.violations == fewest]
 
 
-def _weighed(group: Sequence[PreemptionOption], scales: _GainScorer) -> dict[str, float | None]:
+def _weighed(group: Sequence[PreemptionOption], view: PlacementView) -> dict[str, float | None]:
     """Return the buoyancy that each node in a group would gain, or None for a node that would stay overloaded.
 
     The nodes are evaluated in order of their highest possible gain, until none of the rest can win. Nodes without
     victims are always evaluated.
     """
     if not group[0].priorities:
-        return {option.node: scales.gain(option.look()) for option in group}
+        return {option.node: _gain(option.look(), view) for option in group}
     promised = [(option.most(), option) for option in group]
-    promised.sort(key=_GAIN_BOUND, reverse=True)
+    promised.sort(key=itemgetter(0), reverse=True)
     best = -math.inf
     weighed = {}
     for most, option in promised:
         if most < best - TOLERANCE:  # rounding can put a gain slightly above its bound
             break
-        weighed[option.node] = gain = scales.gain(option.look())
+        weighed[option.node] = gain = _gain(option.look(), view)
         best = best if gain is None else max(best, gain)
     return weighed
 
@@ -251,39 +250,18 @@ def _cost(option: PreemptionOption, steered: Container[str]) -> tuple[float, flo
     return option.node in steered, max(priorities), sum(priorities) + _COST_PER_VICTIM * len(priorities)
 
 
-def _best(gains: Mapping[str, float]) -> list[str]:
-    """Return the node with the highest gain; ties are broken by name, not by request order."""
-    return [min(gains, key=lambda node: (-gains[node], node))]
+def _gain(relief: VictimRelief, view: PlacementView) -> float | None:
+    """Return the buoyancy gained by removing the victims; None if the node would stay overloaded before `maxHold`.
 
-
-@dataclass(frozen=True, slots=True)
-class _GainScorer:
-    """Computes how much buoyancy a candidate node gains from a preemption.
-
-    A node is dropped if its buoyancy would still be below `least` once its victims are gone. If `least` is None, no
-    node is dropped.
+    If the buoyancy is unknown, the gain is the lowest possible: the node passes, as in the filter.
     """
-
-    least: float | None
-    include_slack: bool
-
-    @staticmethod
-    def of(view: PlacementView) -> _GainScorer:
-        least = None if view.hold_over else view.buoyancy.filter_below
-        return _GainScorer(least, include_slack=view.buoyancy.include_slack == "filter")
-
-    def gain(self, relief: VictimRelief) -> float | None:
-        """Return the buoyancy gained by removing the victims; None if the node would still be below the threshold.
-
-        If the buoyancy is unknown, the gain is the lowest possible: the node passes, as in the filter.
-        """
-        standing = relief.standing
-        after = buoyancy_without(relief, include_slack=self.include_slack)
-        if standing is None or standing.filter_buoyancy is None or after is None:
-            return -math.inf
-        if self.least is not None and standing.refusable and below(after, self.least):
-            return None
-        return after - standing.filter_buoyancy
+    standing = relief.standing
+    after = buoyancy_without(relief, include_slack=view.buoyancy.include_slack == "filter")
+    if standing is None or standing.filter_buoyancy is None or after is None:
+        return -math.inf
+    if not view.hold_over and standing.refusable and below(after, view.buoyancy.filter_below):
+        return None
+    return after - standing.filter_buoyancy
 
 
 def buoyancy_without(victim_relief: VictimRelief, *, include_slack: bool) -> float | None:

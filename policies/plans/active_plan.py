@@ -21,6 +21,7 @@ from policies.plans.reservations import (
     targets_by_node,
 )
 from policies.values.cluster import Node, why_unusable
+from policies.values.grouping import grouped
 from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Pod
 from policies.values.resources import has_devices, total
@@ -126,9 +127,7 @@ class PlanInForce:
         self.samples: dict[PlannedPodKey, Pod] = {}
         self.repelling: set[PlannedPodKey] = set()
         self._shares = targets_by_node(plan)
-        self._victims: dict[str, list[str]] = {}
-        for entry in plan.disruptions:
-            self._victims.setdefault(entry.source or "", []).append(entry.uid)
+        self._victims = grouped((entry.source or "", entry.uid) for entry in plan.disruptions)
         self.sources = move_sources(plan)
         self._awaited: dict[PlannedPodKey, dict[str, int]] = {
             promise.reservation_key: {} for share in self._shares.values() for promise in share.promises

@@ -40,17 +40,9 @@ class PlacementClaim:
     nodes: frozenset[str] = frozenset()
 
     @property
-    def uid(self) -> str:
-        return self.pod.uid
-
-    @property
     def spots(self) -> frozenset[str]:
         """The nodes on which the claim holds capacity."""
         return self.nodes if self.place is None else frozenset({self.place.node})
-
-    @property
-    def requests(self) -> Resources:
-        return self.pod.requests
 
     def awaits(self, pod: Pod) -> bool:
         """Return whether a planned pod is nominated to the node it claimed, which indicates a slow bind."""
@@ -124,8 +116,8 @@ class Claims:
 
     def put(self, claim: PlacementClaim) -> None:
         """Store a claim, replacing the pod's previous one."""
-        uid = claim.uid
-        requests = claim.requests
+        uid = claim.pod.uid
+        requests = claim.pod.requests
         self.drop(uid)
         self._by_pod[uid] = claim
         if claim.place is not None:
@@ -174,7 +166,7 @@ class Claims:
     def own(self, uid: str, node: str) -> Amounts:
         """Return a pod's own claim on a node, which does not count against it when it is filtered again."""
         own = self._by_pod.get(uid)
-        return NO_AMOUNTS if own is None or node not in own.nodes else own.requests.amounts
+        return NO_AMOUNTS if own is None or node not in own.nodes else own.pod.requests.amounts
 
     def taken(self, place: KindOnNode, *, beside: str = "") -> int:
         """Return how many planned pods have claimed a place, not counting the pod `beside`."""

@@ -101,7 +101,7 @@ def end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_SCHEDUL
         for pod in known.waiting.values()
         if pod.nominated_node is None or (_controller(pod), pod.nominated_node) in targets
     )
-    ending = terminating_predecessors(plan, cluster.pods.values())
+    ending = terminating_predecessors(plan, cluster.pods.values(), left=remaining_counts(plan, cluster.pods.values()))
     out = {*plan_victim_uids(plan), *(pod.uid for pod in (*doubled, *ending))}
     changes: dict[str, Pod | None] = {}
     if (up_to := plan.preempts_up_to) is not None:

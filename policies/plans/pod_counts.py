@@ -20,6 +20,7 @@ from policies.plans.reservations import (
 )
 from policies.values import cluster
 from policies.values.cluster import Cluster, Workload, WorkloadRef, wanted_by_job
+from policies.values.grouping import group_by
 from policies.values.plans import Headcount, Plan
 from policies.values.pods import REVISION
 from policies.values.workload_kinds import traits_of
@@ -153,11 +154,9 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     bound, pending = _count(plan, now)
     # Group once: a plan with hundreds of controllers is checked several times a second.
     wanted = dict[WorkloadRef, dict[KindOnNode, int]]()
-    headcounts = dict[WorkloadRef, list[Headcount]]()
     for place, count in wanted_counts(plan).items():
         wanted.setdefault(place.kind.controller, {})[place] = count
-    for headcount in plan.headcounts:
-        headcounts.setdefault(headcount.controller, []).append(headcount)
+    headcounts = group_by(plan.headcounts, lambda headcount: headcount.controller)
     losing = {entry.controller for entry in plan.disruptions}
     workloads = workloads_by_controller(plan)
     sources = move_sources(plan)

@@ -107,7 +107,6 @@ def _progress_key(pod: Pod) -> tuple[object, ...]:
 
 
 def node_of(pod: Pod) -> str | None:
-    """Return the node that a pod is bound or nominated to."""
     return pod.node or pod.nominated_node
 
 

@@ -82,27 +82,15 @@ def _keys(pod: Pod, planned: Pod) -> Iterator[str]:
                 yield term.topology_key
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class HeldPodCount:
-    """The counts that decide whether one more pod may be held under `plan.maxHeld`.
-
-    `others` is the number of other held pods, `most` is the limit, and `already` says whether this pod is held.
-    """
-
-    others: int
-    most: int
-    already: bool = False
-
-
-def is_held(plan: Plan, crowd: HeldPodCount, *, everybody: bool) -> bool:
+def is_held(plan: Plan, *, everybody: bool, already: bool, free_places: int) -> bool:
     """Return whether an unplanned pod has to wait until the plan is over.
 
-    Every pod is held while a blocking plan is computed. `hold: all` holds at most `maxHeld`, and pods already held stay
-    held.
+    Every pod is held while a blocking plan is computed. `hold: all` holds the pods that are held `already`, and new
+    ones while `plan.maxHeld` leaves `free_places`.
     """
     if everybody:
         return True
-    return plan.hold == "all" and plan.revision != 0 and (crowd.already or crowd.others < crowd.most)
+    return plan.hold == "all" and plan.revision != 0 and (already or free_places > 0)
 
 
 def plan_may_come(policy: Policy, *, leader_silent_for: float) -> bool:
@@ -249,14 +237,10 @@ class PodPlanView:
     def claim(self, passed: Container[str], *, now: float) -> PlacementClaim | None:
         """Return the claim that results from approving these nodes for the pod; `now` is a monotonic time."""
         node = self.destination(passed)
-        reservation_key = self.reservation_key
+        key = self.reservation_key
         if node is not None:
             # A bare pod needs no claim: no other pod can take its place.
-            return (
-                claim_place(self.pod, KindOnNode(reservation_key, node), now=now)
-                if isinstance(reservation_key, PodKind)
-                else None
-            )
+            return claim_place(self.pod, KindOnNode(key, node), now=now) if isinstance(key, PodKind) else None
         # Include nodes whose reservations are filled: the pod filling one may be gone before this one is seen bound.
         nodes = [name for name in self.force.nodes if name in passed and not self._counts(name)]
         return claim_room(self.pod, nodes, now=now) if nodes else None

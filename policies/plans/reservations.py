@@ -50,7 +50,6 @@ def kind_of(pod: Pod) -> PodKind | None:
 
 
 def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
-    """Return the `PodKind` for a controller and a request vector."""
     return PodKind(controller, as_declared(requests))
 
 
@@ -118,7 +117,6 @@ def with_current_devices(plan: Plan, pods: Iterable[Pod]) -> Plan:
 
 
 def place_of(quota: Quota) -> KindOnNode:
-    """Return the `PodKind` and node that a quota applies to."""
     return KindOnNode(kind(quota.controller, quota.requests), quota.node)
 
 
@@ -148,7 +146,6 @@ def move_sources(plan: Plan) -> Mapping[PodKind, set[str | None]]:
 
 
 def live(pod: Pod) -> bool:
-    """Return whether a pod is bound and has neither ended nor begun to terminate."""
     return pod.node is not None and not pod.ended and not pod.terminating
 
 
@@ -160,16 +157,10 @@ def wanted_counts(plan: Plan) -> Mapping[KindOnNode, int]:
     return counts
 
 
-def bound_counts(
-    plan: Plan, pods: Iterable[Pod], *, places: Mapping[KindOnNode, int] | None = None
-) -> Mapping[KindOnNode, int]:
-    """Count the live pods for each node and `PodKind` in the plan, excluding the plan's victims.
-
-    `places` is the result of `wanted_counts`, if the caller already has it.
-    """
-    places = wanted_counts(plan) if places is None else places
+def bound_counts(plan: Plan, pods: Iterable[Pod]) -> Mapping[KindOnNode, int]:
+    """Count the live pods for each node and `PodKind` in the plan, excluding the plan's victims."""
     gone = plan_victim_uids(plan)
-    counts = dict.fromkeys(places, 0)
+    counts = dict.fromkeys(map(place_of, plan.quotas), 0)
     for pod, found in PlanKinds.of_plan(plan).among(pods):
         if pod.node is None or pod.uid in gone or not live(pod):
             continue
@@ -180,24 +171,19 @@ def bound_counts(
 
 def remaining_counts(plan: Plan, pods: Iterable[Pod]) -> Mapping[KindOnNode, int]:
     """Return the number of pods still expected for each node and `PodKind` in the plan, at least 0."""
-    places = wanted_counts(plan)
-    present = bound_counts(plan, pods, places=places)
-    return {place: max(0, count - present[place]) for place, count in places.items()}
+    present = bound_counts(plan, pods)
+    return {place: max(0, count - present[place]) for place, count in wanted_counts(plan).items()}
 
 
-def terminating_predecessors(
-    plan: Plan, pods: Iterable[Pod], *, left: Mapping[KindOnNode, int] | None = None
-) -> tuple[Pod, ...]:
+def terminating_predecessors(plan: Plan, pods: Iterable[Pod], *, left: Mapping[KindOnNode, int]) -> tuple[Pod, ...]:
     """Return the terminating pods whose capacity will pass to a planned pod of the same `PodKind` and node.
 
-    `left` is the result of `remaining_counts`, if the caller already has it.
+    `left` is the result of `remaining_counts`.
     """
-    everybody = tuple(pods)
-    left = remaining_counts(plan, everybody) if left is None else left
     awaited = {place for place, count in left.items() if count > 0}
     kinds = PlanKinds.of_plan(plan)
     gone = plan_victim_uids(plan)
-    ending = (pod for pod in everybody if pod.terminating and not pod.ended and pod.uid not in gone)
+    ending = (pod for pod in pods if pod.terminating and not pod.ended and pod.uid not in gone)
     return tuple(
         pod
         for pod in ending
@@ -244,9 +230,6 @@ class NodeTargets:
     def promises(self) -> tuple[Reservation, ...]:
         """All reservations, filled or not."""
         return *self.quotas, *self.pins
-
-
-NO_SHARE: Final = NodeTargets()
 
 
 @dataclass(frozen=True, slots=True)
@@ -298,7 +281,6 @@ class NodeReservations:
         return room
 
     def outranks(self, priority: int) -> bool:
-        """Return whether any reservation on the node has a higher priority than the given one."""
         return any(promise.priority > priority for promise in self.promises)
 
     def _room(self, priority: int) -> UnreservedCapacity:
@@ -331,7 +313,7 @@ def targets_by_node(plan: Plan) -> Mapping[str, NodeTargets]:
         share = found.get(place.node, empty)
         found[place.node] = replace(share, quotas=(*share.quotas, _of_kind(place.kind, counts[place], quota, ignored)))
     for uid, entry in plan.pins.items():
-        share = found.get(entry.target or "", NO_SHARE)
+        share = found.get(entry.target or "", empty)
         found[entry.target or ""] = replace(share, pins=(*share.pins, _of_pod(uid, entry, ignored)))
     return found
 

@@ -202,7 +202,7 @@ def find_loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Contro
     pinned = {
         entry.target or ""
         for uid, entry in plan.pins.items()
-        if uid not in gone and tied.get(uid, _waits(uid, cluster))
+        if uid not in gone and tied.get(uid, cluster.pods[uid].node is None)
     }
     awaited = _awaited(counted, ways.standing)
     lost = bool(gone) or any(tally.excused for tally in counted.values())
@@ -277,10 +277,6 @@ def victim_is_running(entry: PlanEntry, cluster: Cluster) -> bool:
 def _is_surging(entry: PlanEntry, cluster: Cluster) -> bool:
     pod = cluster.pods.get(entry.uid)
     return pod is not None and pod.detached is not None and not pod.terminating
-
-
-def _waits(uid: str, cluster: Cluster) -> bool:
-    return cluster.pods[uid].node is None
 
 
 # ---------------------------------------------------------------------- pods no longer expected

@@ -323,13 +323,8 @@ def _lossy(plan: Plan, *, evict_for_count: bool) -> Refusal | None:
             return Refusal(NO_GAIN, message, Scope.CLUSTER)
         if gained[priority] > lost[priority]:
             return None
-    return (
-        Refusal(
-            NO_GAIN, f"the plan would evict {format_count(lost.total(), 'pod')} and place only as many", Scope.CLUSTER
-        )
-        if lost
-        else None
-    )
+    message = f"the plan would evict {format_count(lost.total(), 'pod')} and place only as many"
+    return Refusal(NO_GAIN, message, Scope.CLUSTER) if lost else None
 
 
 def _scaled_away(plan: Plan, entry: PlanEntry, cluster: Cluster) -> Refusal | None:

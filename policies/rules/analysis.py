@@ -7,7 +7,7 @@ that has a problem.
 import math
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, Final, Literal
+from typing import Any, Final
 
 import numpy as np
 
@@ -15,7 +15,6 @@ from policies.buoyancy.contention import (
     NOTABLE_SHARE,
     DepartedLoad,
     NodeContention,
-    ResourceArithmetic,
     Trigger,
     detect_contention,
     ends_trouble,
@@ -38,7 +37,6 @@ from policies.buoyancy.saturation import (
 )
 from policies.eviction.checks.pod import is_evictable_kind
 from policies.model.policy import Policy, memory_rules, with_rate_windows
-from policies.model.signals import ResourceSignal, Signals
 from policies.objectives.evaluation import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.objectives.latency_objectives import WorkloadObjectives, find_objectives
 from policies.scope import left_out_nodes, nodes_with_series
@@ -114,7 +112,7 @@ def analyse_signals(
     bound_pods = bound_pods or LiveBoundPods.of(cluster)
     evictions = read_records(records, cluster, policy=policy)
     saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
-    corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
+    corrected = without_departed(saturation, evictions.departures, signals=policy.signals)
     workload_objectives = find_objectives(cluster, policy)
     return SignalAnalysis(
         cluster=cluster,
@@ -152,7 +150,7 @@ def undecided(
         trim_history(recent, span=0.0), policy.signals, nodes=_judged_nodes(cluster, recent, policy)
     )
     departures = read_records(records, cluster, policy=policy).departures
-    newest = without_departed(measured, departures, arithmetic=arithmetic(policy.signals))
+    newest = without_departed(measured, departures, signals=policy.signals)
     clear = newest.whole & ends_trouble(1.0 - newest.scores, buoyancy_trigger(policy, step=recent.step))
     return Undecided(
         resources={
@@ -187,9 +185,7 @@ def without_departed_load(
     lost = np.array([name in traces and traces[name] is None for name in seen.saturation.resources], dtype=np.bool_)
     if not left and not lost.any():
         return seen
-    saturation = without_departed(
-        seen.saturation, seen.evictions.departures, arithmetic=arithmetic(policy.signals), gone=left
-    )
+    saturation = without_departed(seen.saturation, seen.evictions.departures, signals=policy.signals, gone=left)
     corrected = replace(saturation, whole=saturation.whole & ~lost[:, None, None])
     changed = _last_notable_departure((load for load in left if not load.evicted), seen.saturation)
     last = {node: max(at, changed.get(node, at)) for node, at in {**changed, **seen.evictions.last_by_node}.items()}
@@ -239,15 +235,6 @@ def buoyancy_trigger(policy: Policy, *, step: float) -> Trigger:
         below=buoyancy.deschedule_below,
         clear_above=buoyancy.clear_above,
         needed=evaluations_over(buoyancy.deschedule_after, step),
-    )
-
-
-def arithmetic(signals: Signals) -> ResourceArithmetic:
-    """Return which resources can be summed across pods, and the time window over which each one's rate is taken."""
-    resources = signals.resources
-    return ResourceArithmetic(
-        additive=frozenset(name for name, signal in resources.items() if signal.additive),
-        rate_windows={name: signal.rate_window for name, signal in resources.items()},
     )
 
 
@@ -405,15 +392,14 @@ def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mappin
     if not grid.verified or not grid.objects:
         return {}
     signal = analysis.policy.signals.resources[resource]
-    scores = _scores(grid, signal, capacities=_capacities(grid, analysis, resource))
-    named = zip(grid.objects, scores.tolist(), strict=True)
-    return {name: score for name, score in named if name in analysis.bound_pods.by_name and math.isfinite(score)}
-
-
-def _scores(grid: Grid, signal: ResourceSignal, *, capacities: Floats) -> Floats:
     anchors = Anchors(signal.zero, signal.full)
     newest = fresh_values(grid)[:, -1]
-    return shares_of(newest, capacities, anchors) if signal.pod_per == "allocatable" else normalise(newest, anchors)
+    if signal.pod_per == "allocatable":
+        scores = shares_of(newest, _capacities(grid, analysis, resource), anchors)
+    else:
+        scores = normalise(newest, anchors)
+    named = zip(grid.objects, scores.tolist(), strict=True)
+    return {name: score for name, score in named if name in analysis.bound_pods.by_name and math.isfinite(score)}
 
 
 def _capacities(grid: Grid, analysis: SignalAnalysis, resource: str) -> Floats:
@@ -456,16 +442,16 @@ def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: st
     )
 
 
-def apply_fall_back(pods: Sequence[Pod], *, fall_back: Literal["next", "none"]) -> tuple[Pod, ...]:
-    """Return the pods to try for eviction: all of them if `fall_back` is `next`, otherwise only the first.
+def apply_fall_back(candidates: Sequence[Candidate], policy: Policy) -> tuple[Candidate, ...]:
+    """Return the candidates to try: all of them if `eviction.fallBack` is `next`, otherwise only the first.
 
     When only one pod is tried, pods that can never be evicted (DaemonSet, static, system-critical, bare) are skipped
     unless there is no other.
     """
-    if fall_back == "next":
-        return tuple(pods)
-    able = tuple(pod for pod in pods if is_evictable_kind(pod))
-    return (able or tuple(pods))[:1]
+    if policy.eviction.fall_back == "next":
+        return tuple(candidates)
+    able = [candidate for candidate in candidates if is_evictable_kind(candidate.pod)]
+    return tuple(able or candidates)[:1]
 
 
 def short_of_memory(contention: NodeContention, policy: Policy, *, after: float | None = None) -> dict[str, float]:

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from policies.eviction.checks.history import next_attempt
-from policies.eviction.context import EvictionContext, preview_context
+from policies.eviction.context import EvictionContext
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy
@@ -21,13 +21,13 @@ class RuleInput:
     """The input to an eviction rule.
 
     `analysis` is None if there is no signal history. Even when it is present, individual values may be missing.
-    `shared` is the cycle's context, whose indexes all rules and checks share. `settings` are those of the running rule.
+    All rules and checks share the indexes of `context`. `settings` are those of the running rule.
     """
 
     cluster: Cluster
     policy: Policy
     analysis: SignalAnalysis | None
-    shared: EvictionContext | None = field(default=None, repr=False, compare=False)
+    context: EvictionContext = field(repr=False, compare=False)
     settings: RuleSettings | None = None
     rule: str = ""  # the running rule's name
     only_unlisted: bool = False
@@ -38,13 +38,6 @@ class RuleInput:
         if self.analysis is None:
             raise LookupError("no signals available: a rule that reads them must declare needs_signals")
         return self.analysis
-
-    @property
-    def context(self) -> EvictionContext:
-        """The cluster and the records with their indexes (`context.view`). Without `shared`, there are no records."""
-        context = self.shared or preview_context(self.cluster, self.policy, observing=True)
-        object.__setattr__(self, "shared", context)
-        return context
 
     @property
     def occupancy(self) -> Occupancy:
@@ -117,7 +110,7 @@ class Rule:
         if self.needs_signals and given.analysis is None:
             return ()
         if self.settings is not None:
-            given = replace(given, shared=given.context, settings=self.settings, rule=self.name)
+            given = replace(given, settings=self.settings, rule=self.name)
         return tuple(self._marked(given))
 
     def _marked(self, given: RuleInput) -> Iterator[Proposal]:

@@ -19,7 +19,7 @@ from policies.buoyancy.saturation import below, compute_saturation
 from policies.model.policy import Policy
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.load import BUOYANCY, SOFT_SLO
-from policies.rules.analysis import SignalAnalysis, arithmetic
+from policies.rules.analysis import SignalAnalysis
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_share
 from policies.values.resources import CPU
@@ -55,7 +55,7 @@ def check_load_lasts(
         return None
     leaving = (departure for departure in analysis.evictions.departures if departure.at == math.inf)
     measured = compute_saturation(newest[node], signals, nodes=[node])
-    seen = without_departed(measured, leaving, arithmetic=arithmetic(signals))
+    seen = without_departed(measured, leaving, signals=signals)
     layer = measured.resources.index(resource)
     scores = np.where(seen.whole[layer, 0], seen.scores[layer, 0], np.nan)
     window = evaluations_over(signals.resources[resource].rate_window, signals.step)

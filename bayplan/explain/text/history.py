@@ -48,7 +48,6 @@ def describe_log(answer: Json) -> Iterator[str]:
 
 
 def describe_state(state: Json) -> str:
-    """Return the descheduler's state with its cause."""
     return f"{state['state']} ({state['cause']})" if state.get("cause") else state["state"]
 
 

@@ -9,8 +9,7 @@ from policies.eviction.checks.cluster import READABLE
 from policies.eviction.checks.history import RECORDED
 from policies.eviction.checks.pod import DAEMON_SET, PROTECTED, SCOPE, STATIC
 from policies.eviction.checks.surge import NO_SURGE
-from policies.explain.evaluation import NOT_PROPOSED
-from policies.explain.rule_reasons import NOT_MEASURED
+from policies.explain.evaluation import NOT_MEASURED, NOT_PROPOSED
 from policies.values.formatting import name_some
 from policies.values.messages import without_pod_name
 from policies.values.status import State

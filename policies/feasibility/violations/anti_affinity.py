@@ -14,6 +14,7 @@ from policies.feasibility.violations.base import (
     is_movable,
     remains,
 )
+from policies.values.grouping import grouped
 from policies.values.pods import KEEPER_PREFIX, Pod, PodTerm
 
 
@@ -123,13 +124,8 @@ def _matched(term: PodTerm, domains: Iterable[str], occupancy: Occupancy) -> Ite
 
 
 def _nodes_by_domain(key: str, occupancy: Occupancy) -> Mapping[str | None, Sequence[str]]:
-    def group() -> dict[str | None, list[str]]:
-        found: dict[str | None, list[str]] = {}
-        for node in occupancy.rows.nodes:
-            found.setdefault(node.labels.get(key), []).append(node.name)
-        return found
-
-    return occupancy.rows.memo((_nodes_by_domain, key), group)
+    pairs = ((node.labels.get(key), node.name) for node in occupancy.rows.nodes)
+    return occupancy.rows.memo((_nodes_by_domain, key), lambda: grouped(pairs))
 
 
 def _by_domain(pods: Iterable[Pod], key: str, occupancy: Occupancy) -> dict[str, dict[str, Pod]]:

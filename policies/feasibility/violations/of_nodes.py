@@ -73,7 +73,6 @@ class TaintCheck(_NodeCheck):
     excluded: Collection[str] = ()
 
     def concerns(self, node: Node) -> bool:
-        """Return whether a node has a taint that counts."""
         return any(map(self._counts, node.taints))
 
     def why(self, pod: Pod, node: Node, now: float) -> str | None:  # noqa: ARG002  # the base class's signature

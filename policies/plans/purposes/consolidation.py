@@ -48,7 +48,6 @@ class EmptyNodes(PlanPurpose):
     node: str = ""
 
     def is_enabled(self, policy: Policy) -> bool:
-        """Return whether `plan.consolidation.mode` is not `off`."""
         return policy.plan.consolidation.enabled
 
     def is_enforced(self, policy: Policy) -> bool:
@@ -56,7 +55,6 @@ class EmptyNodes(PlanPurpose):
         return policy.consolidates
 
     def period(self, policy: Policy) -> float:
-        """Return a minute, or less if both `plan.consolidation.quietFor` and `plan.interval` are shorter."""
         return min(_LONGEST_PERIOD, max(policy.plan.interval, policy.plan.consolidation.quiet_for))
 
     def with_limits(self, context: EvictionContext) -> EvictionContext:

@@ -50,11 +50,9 @@ class KeepRoomFree(PlanPurpose):
         return bool(policy.plan.keep_room)
 
     def period(self, policy: Policy) -> float:
-        """Return a minute, or `plan.room.quietFor` if that is less, but at least `plan.interval`."""
         return max(policy.plan.interval, min(_LONGEST_PERIOD, policy.plan.room.quiet_for))
 
     def check_solution(self, plan: Plan, context: EvictionContext) -> Refusal | None:
-        """Refuse moves that add no room."""
         return check_room_gain(plan, context)
 
     def check_plan(self, plan: Plan, context: EvictionContext) -> Refusal | None:

@@ -11,9 +11,8 @@ from policies.plans.purposes.violations import MendViolations
 from policies.values.plans import UNHELD
 
 PENDING_PODS: Final = PlacePendingPods()
-UNRESERVED_PODS: Final = (
-    PlaceUnreservedPods()
-)  # not among `PURPOSES`: it shares the name and the settings of `PENDING_PODS`
+# This is not among `PURPOSES`: it shares the name and the settings of `PENDING_PODS`.
+UNRESERVED_PODS: Final = PlaceUnreservedPods()
 KEPT_ROOM: Final = KeepRoomFree()
 PURPOSES: Final[tuple[PlanPurpose, ...]] = (
     PENDING_PODS,

@@ -28,6 +28,7 @@ from policies.rules.balance.destinations import gain_in, may_propose, optional_c
 from policies.rules.base import Rule, RuleInput
 from policies.values.evictions import Proposal
 from policies.values.formatting import format_count
+from policies.values.grouping import group_by
 from policies.values.pods import Pod, PodTerm, SpreadConstraint
 from policies.values.taints import is_selected
 
@@ -64,10 +65,8 @@ def _lowest(values: Counts, among: Mask) -> float:
     return float(values[among].min()) if among.any() else np.inf
 
 
-def _by_template(pods: Iterable[Pod]) -> list[list[Pod]]:
-    groups: dict[object, list[Pod]] = {}
-    for pod in pods:
-        groups.setdefault((pod.namespace, pod.owner and pod.owner.name, id(pod.constraints)), []).append(pod)
+def _by_template(pods: Iterable[Pod]) -> list[tuple[Pod, ...]]:
+    groups = group_by(pods, lambda pod: (pod.namespace, pod.owner and pod.owner.name, id(pod.constraints)))
     return [*groups.values()]
 
 

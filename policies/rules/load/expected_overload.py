@@ -45,16 +45,13 @@ def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Pro
             continue
         resource = contention.contested_on(proposal.node or "") or ""
         if resource not in by_resource:
-            by_resource[resource] = _check_capacity(given, resource, model) or _gain(analysis, resource, model)
+            refusal = _check_capacity(given, resource, model)
+            by_resource[resource] = refusal or OverloadGain(resource, model, pressure_by_node(analysis, resource))
         if isinstance(gain := by_resource[resource], Refusal):
             yield replace(proposal, candidates=(), overload=None, refusal=gain)
         else:
             candidates = tuple(replace(candidate, gain=gain) for candidate in proposal.candidates)
             yield replace(proposal, candidates=candidates)
-
-
-def _gain(analysis: SignalAnalysis, resource: str, model: RiskModel) -> OverloadGain:
-    return OverloadGain(resource, model, pressure=pressure_by_node(analysis, resource))
 
 
 def pressure_by_node(analysis: SignalAnalysis, resource: str) -> dict[str, float]:

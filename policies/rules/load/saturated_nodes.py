@@ -230,15 +230,8 @@ def _order_to_try(
     candidates = _note_backups(candidates, overload)
     if cheapest_first:
         candidates = _cheapest_first(candidates, overload, analysis.policy)
-    candidates = _allowed_by_fall_back(candidates, analysis.policy)
-    return _soonest_first(analysis, trouble, candidates, overload=overload)
-
-
-def _allowed_by_fall_back(candidates: Sequence[Candidate], policy: Policy) -> list[Candidate]:
-    """Keep only one candidate if `eviction.fallBack` forbids trying the next pod after a refusal."""
-    allowed = apply_fall_back([candidate.pod for candidate in candidates], fall_back=policy.eviction.fall_back)
-    by_uid = {candidate.pod.uid: candidate for candidate in candidates}
-    return [by_uid[pod.uid] for pod in allowed]
+    allowed = apply_fall_back(candidates, analysis.policy)
+    return _soonest_first(analysis, trouble, allowed, overload=overload)
 
 
 def _soonest_first(

@@ -18,6 +18,7 @@ from policies.eviction.verdict.moved_in_vain import MOVED_IN_VAIN
 from policies.scope import service_of
 from policies.values.evictions import Candidate, EvictionRecord, Refusal
 from policies.values.formatting import format_count, format_duration
+from policies.values.grouping import grouped
 from policies.values.resources import CPU
 from policies.values.tolerances import MARGIN
 
@@ -132,13 +133,10 @@ def _check_passed_on(candidate: Candidate, moves: Sequence[EvictionRecord], cont
 def _moves(context: EvictionContext) -> Mapping[str, Sequence[EvictionRecord]]:
     """Return the last day's moves for services by their namespace's digest, newest first."""
 
-    def find() -> dict[str, list[EvictionRecord]]:
-        found: dict[str, list[EvictionRecord]] = {}
+    def find() -> Mapping[str, Sequence[EvictionRecord]]:
         recent = context.view.records.after(context.now - _DAY, among=_is_for_services)
-        for record in sorted(filter(context.counts, recent), key=lambda move: -move.at):
-            for key in record.for_services:
-                found.setdefault(key.partition(".")[0], []).append(record)
-        return found
+        newest_first = sorted(filter(context.counts, recent), key=lambda move: -move.at)
+        return grouped((key.partition(".")[0], record) for record in newest_first for key in record.for_services)
 
     return context.view.memo((_moves, context.observing, context.hypothetical), find)
 

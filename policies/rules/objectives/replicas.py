@@ -17,6 +17,7 @@ from policies.objectives.evaluation import Objective
 from policies.rules.analysis import SignalAnalysis
 from policies.rules.objectives.recent_latency import RecentLatency, WarmUp, judge_warm_up, settled_misses
 from policies.rules.objectives.workload_kinds import service_namer
+from policies.values.grouping import group_by
 from policies.values.load_evidence import is_load_shown
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
@@ -95,7 +96,7 @@ def replicas_by_service(seen: SignalAnalysis) -> Mapping[str, Sequence[Replica]]
     return found
 
 
-def _find_replicas(seen: SignalAnalysis) -> dict[str, list[Replica]]:
+def _find_replicas(seen: SignalAnalysis) -> Mapping[str, Sequence[Replica]]:
     use = cpu_use(seen.saturation)
     settled = settled_misses(seen)
     worst: dict[str, Replica] = {}
@@ -107,10 +108,7 @@ def _find_replicas(seen: SignalAnalysis) -> dict[str, list[Replica]]:
             if other is None or (replica.lasting, replica.latency) > (other.lasting, other.latency):
                 worst[replica.pod.uid] = replica
     name_of = service_namer(seen)
-    found: dict[str, list[Replica]] = {}
-    for replica in worst.values():
-        found.setdefault(name_of(replica.pod), []).append(replica)
-    return found
+    return group_by(worst.values(), lambda replica: name_of(replica.pod))
 
 
 def _replicas(

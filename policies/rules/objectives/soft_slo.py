@@ -21,7 +21,7 @@ If both are in effect, this rule keeps only the pods whose node lacks something 
 import math
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Final, NamedTuple
+from typing import Final
 
 from policies.buoyancy.saturation import above, below, round_to_tolerance
 from policies.model.rules.load import SOFT_SLO
@@ -54,14 +54,6 @@ What to do: Check the application's last release, its database and the network.
 """
 MOST_NAMED: Final = 3
 FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is already half
-
-
-class _ByHeadroom(NamedTuple):
-    """Candidates, grouped by how their node's headroom compares with `eviction.onlyIfNodeBelow`."""
-
-    contended: list[Candidate]
-    roomy: list[Candidate]
-    unknown: list[Candidate]
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
@@ -157,7 +149,7 @@ def _candidates(analysis: SignalAnalysis, slo: Slo, reading: ObjectiveReading) -
 
 
 def _describe_node(node: str, headroom: float | None) -> str:
-    if headroom is None or math.isnan(headroom):
+    if headroom is None:
         return f"{node}, whose load is not known"
     return f"{node} at {format_share(1 - headroom)} load"
 
@@ -176,18 +168,20 @@ def _propose_if_node_is_cause(
     if throttled:
         yield replace(empty, refusal=Refusal(OWN_LIMIT, f"{_listed(throttled)}, as it would be on any node", Scope.POD))
 
-    headroom = {candidate.node: analysis.contention.headroom_of(candidate.node) for candidate in candidates}
-    groups = _group_by_headroom(candidates, headroom, limit=limit)
+    nodes = {candidate.node for candidate in candidates}
+    headroom = {node: room for node in nodes if (room := analysis.contention.headroom_of(node)) is not None}
+    measured = [candidate for candidate in candidates if candidate.node in headroom]
+    on_busy_nodes = [candidate for candidate in measured if below(headroom[candidate.node], limit)]
     # If a pod's own use is unknown, it may be throttled too. Eviction fails closed, so the pod stays.
-    unmeasured, contended = _set_aside(analysis, groups.contended, describe_unknown_use)
+    unmeasured, contended = _set_aside(analysis, on_busy_nodes, describe_unknown_use)
     if unmeasured:
         yield replace(empty, refusal=Refusal(OWN_LIMIT, unmeasured[0], Scope.POD))
     if contended:
         yield _proposal(analysis, empty, contended)
-    if groups.roomy:
-        yield replace(empty, refusal=_not_placement(groups.roomy, headroom, limit=limit))
-    if groups.unknown:
-        yield replace(empty, refusal=_unknown_headroom(groups.unknown))
+    if roomy := [candidate for candidate in measured if not below(headroom[candidate.node], limit)]:
+        yield replace(empty, refusal=_not_placement(roomy, headroom, limit=limit))
+    if unknown := [candidate for candidate in candidates if candidate.node not in headroom]:
+        yield replace(empty, refusal=_unknown_headroom(unknown))
 
 
 def _set_aside(
@@ -199,32 +193,14 @@ def _set_aside(
     return [*texts.values()], remaining
 
 
-def _group_by_headroom(
-    candidates: Sequence[Candidate], headroom: Mapping[str, float | None], *, limit: float
-) -> _ByHeadroom:
-    groups = _ByHeadroom(contended=[], roomy=[], unknown=[])
-    for candidate in candidates:
-        room = headroom[candidate.node]
-        if room is None:
-            groups.unknown.append(candidate)
-        elif below(room, limit):
-            groups.contended.append(candidate)
-        else:
-            groups.roomy.append(candidate)
-    return groups
-
-
-def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Candidate]) -> Proposal:
+def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Candidate]) -> Proposal:
     """Order candidates by average slack, then by their node's headroom (lowest first, unknown last), then by name.
 
     Replicas under a per-workload objective share one average slack, so the node decides between them.
     """
-    by_pod = {candidate.pod.uid: candidate for candidate in candidates}
-    if (refusal := check_memory_known(analysis, (candidate.node for candidate in by_pod.values()))) is not None:
+    if (refusal := check_memory_known(analysis, (candidate.node for candidate in candidates))) is not None:
         return replace(empty, refusal=refusal)
-    pods = [candidate.pod for candidate in sorted(by_pod.values(), key=_sort_key)]
-    chosen = apply_fall_back(pods, fall_back=analysis.policy.eviction.fall_back)
-    return replace(empty, candidates=tuple(by_pod[pod.uid] for pod in chosen))
+    return replace(empty, candidates=apply_fall_back(sorted(candidates, key=_sort_key), analysis.policy))
 
 
 def _sort_key(candidate: Candidate) -> tuple[float, float, str]:
@@ -232,7 +208,7 @@ def _sort_key(candidate: Candidate) -> tuple[float, float, str]:
     return round_to_tolerance(candidate.slack or 0.0), headroom, str(candidate.pod)
 
 
-def _not_placement(roomy: Sequence[Candidate], headroom: Mapping[str, float | None], *, limit: float) -> Refusal:
+def _not_placement(roomy: Sequence[Candidate], headroom: Mapping[str, float], *, limit: float) -> Refusal:
     where = _listed(
         f"{candidate.pod} on {_describe_node(candidate.node, headroom[candidate.node])}" for candidate in roomy
     )

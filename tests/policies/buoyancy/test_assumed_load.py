@@ -9,8 +9,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.buoyancy.assumed_load import (
-    LoadChange,
-    LoadChanges,
     LoadEstimator,
     PodTransition,
     SampleWindow,
@@ -51,7 +49,7 @@ def test_a_gauge_sees_a_pod_at_once() -> None:
 
 
 def test_pods_that_ended_subtract_with_the_same_share() -> None:
-    came_and_went = [LoadChange(at=985.0, use=0.5), LoadChange(at=985.0, use=-0.5)]
+    came_and_went = [(985.0, 0.5), (985.0, -0.5)]
 
     assert assumed_node_load(came_and_went, sampling=MINUTE, full_capacity=4.0) == 0.0
     assert assumed_node_load(came_and_went[1:], sampling=MINUTE, full_capacity=4.0) == pytest.approx(-0.09375)
@@ -59,12 +57,12 @@ def test_pods_that_ended_subtract_with_the_same_share() -> None:
 
 @pytest.mark.parametrize("capacity", [0.0, -1.0, math.nan])
 def test_without_a_capacity_there_is_no_assumed_load(capacity: float) -> None:
-    assert assumed_node_load([LoadChange(at=1001.0, use=0.5)], sampling=MINUTE, full_capacity=capacity) == 0.0
+    assert assumed_node_load([(1001.0, 0.5)], sampling=MINUTE, full_capacity=capacity) == 0.0
 
 
 @pytest.mark.parametrize("use", [math.inf, math.nan])
 def test_a_use_that_is_no_number_assumes_nothing(use: float) -> None:
-    assert assumed_node_load([LoadChange(at=1001.0, use=use)], sampling=MINUTE, full_capacity=4.0) == 0.0
+    assert assumed_node_load([(1001.0, use)], sampling=MINUTE, full_capacity=4.0) == 0.0
 
 
 def test_load_never_takes_a_score_below_0_nor_makes_a_missing_one_known() -> None:
@@ -79,7 +77,9 @@ def test_all_nodes_at_once_are_loaded_as_each_is_alone(changes: list[tuple[int, 
     rows, at, use = (np.array(column) for column in zip(*changes, strict=True)) if changes else (np.empty(0),) * 3
 
     loads = assumed_loads(
-        LoadChanges(rows=rows.astype(np.intp), at=at, use=use),
+        rows.astype(np.intp),
+        at,
+        use,
         newest=newest,
         rate_window=window,
         full_capacity=capacity,
@@ -87,7 +87,7 @@ def test_all_nodes_at_once_are_loaded_as_each_is_alone(changes: list[tuple[int, 
 
     for row in range(3):
         alone = assumed_node_load(
-            [LoadChange(at=at, use=use) for where, at, use in changes if where == row],
+            [(at, use) for where, at, use in changes if where == row],
             sampling=SampleWindow(newest=newest[row], rate_window=window),
             full_capacity=capacity[row],
         )
@@ -96,11 +96,11 @@ def test_all_nodes_at_once_are_loaded_as_each_is_alone(changes: list[tuple[int, 
 
 @given(st.floats(), st.floats(), st.floats(), st.floats())
 def test_whatever_the_numbers_a_load_is_finite(at: float, use: float, newest: float, capacity: float) -> None:
-    changes = LoadChanges(rows=np.zeros(1, dtype=np.intp), at=np.array([at]), use=np.array([use]))
+    changes = np.zeros(1, dtype=np.intp), np.array([at]), np.array([use])
 
-    loads = assumed_loads(changes, newest=np.array([newest]), rate_window=60.0, full_capacity=np.array([capacity]))
+    loads = assumed_loads(*changes, newest=np.array([newest]), rate_window=60.0, full_capacity=np.array([capacity]))
     alone = assumed_node_load(
-        [LoadChange(at=at, use=use)], sampling=SampleWindow(newest=newest, rate_window=60.0), full_capacity=capacity
+        [(at, use)], sampling=SampleWindow(newest=newest, rate_window=60.0), full_capacity=capacity
     )
 
     assert np.isfinite(loads).all()

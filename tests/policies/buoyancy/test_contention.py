@@ -12,7 +12,6 @@ from hypothesis.extra.numpy import arrays
 from policies.buoyancy.contention import (
     DepartedLoad,
     Departure,
-    ResourceArithmetic,
     Trigger,
     breaches_now,
     contested,
@@ -206,7 +205,12 @@ def test_nothing_before_a_clear_value_matters(before: list[float], after: list[f
     assert ends_in_trouble(*before, 0.5, *after) == ends_in_trouble(*after)
 
 
-ARITHMETIC = ResourceArithmetic(additive={"cpu"}, rate_windows={"cpu": 30.0, "psi": 30.0})
+SIGNALS = Signals(
+    resources={
+        **make_signals("cpu", rate_window=30.0).resources,
+        **make_signals("psi", rate_window=30.0, additive=False).resources,
+    }
+)
 
 
 def make_saturated(**grids: object) -> Saturation:
@@ -214,7 +218,7 @@ def make_saturated(**grids: object) -> Saturation:
 
 
 def scores_after(departure: Departure, **grids: object) -> dict[str, list[float]]:
-    found = without_departed(make_saturated(**grids), [departure], arithmetic=ARITHMETIC)
+    found = without_departed(make_saturated(**grids), [departure], signals=SIGNALS)
     return {name: found.scores[k, 1].tolist() for k, name in enumerate(found.resources)}
 
 
@@ -256,12 +260,12 @@ def test_an_evaluation_is_as_old_as_its_sample() -> None:
 
 
 def test_a_gauge_shows_the_departure_at_once() -> None:
-    gauge = ResourceArithmetic(additive={"cpu"}, rate_windows={"cpu": 0.0})
+    gauge = make_signals("cpu", rate_window=0.0)
 
     found = without_departed(
         make_saturation({"cpu": {"n": [1.1] * 3}}),
         [Departure(node="n", at=NOW - 15, scores={"cpu": 0.2})],
-        arithmetic=gauge,
+        signals=gauge,
     )
 
     assert found.scores[0, 0].tolist() == pytest.approx([0.9, 1.1, 1.1])
@@ -273,16 +277,16 @@ def test_an_eviction_is_left_out_only_once_it_changes_nothing(ago: int, lag: int
     busy, left = make_saturated(), [Departure(node="n", at=NOW - ago, scores={"cpu": 0.2})]
     busy = replace(busy, newest_sample=np.full_like(busy.newest_sample, NOW - lag))
 
-    found = without_departed(busy, left, arithmetic=ARITHMETIC)
+    found = without_departed(busy, left, signals=SIGNALS)
     monkeypatch.setattr("policies.buoyancy.contention._seen_before", lambda *_: -math.inf)
 
-    assert np.array_equal(found.scores, without_departed(busy, left, arithmetic=ARITHMETIC).scores, equal_nan=True)
+    assert np.array_equal(found.scores, without_departed(busy, left, signals=SIGNALS).scores, equal_nan=True)
 
 
 def test_several_departures_add_up_and_never_go_below_0() -> None:
     left = [Departure(node="n", at=NOW, scores={"cpu": share}) for share in (0.3, 0.4, 0.9)]
 
-    found = without_departed(make_saturated(), left, arithmetic=ARITHMETIC)
+    found = without_departed(make_saturated(), left, signals=SIGNALS)
 
     assert found.scores[0, 1, 0] == 0.0
     assert found.scores[0, 0].tolist() == [0.4] * 5
@@ -299,7 +303,7 @@ def test_pressure_counts_no_longer_where_the_use_without_the_pod_does_not_explai
 ) -> None:
     measured = make_gated(use=[use] * 3, pressure=[0.4] * 3)
 
-    found = without_departed(measured, [Departure(node="n", at=math.inf, scores={"cpu": taken})], arithmetic=ARITHMETIC)
+    found = without_departed(measured, [Departure(node="n", at=math.inf, scores={"cpu": taken})], signals=SIGNALS)
 
     assert measured.scores[0, 0].tolist() == pytest.approx([use + 0.4] * 3)
     assert found.scores[0, 0].tolist() == pytest.approx([expected] * 3)
@@ -309,7 +313,7 @@ def test_pressure_counts_no_longer_where_the_use_without_the_pod_does_not_explai
 def test_pressure_that_two_departures_made_pointless_does_not_come_back() -> None:
     left = [Departure(node="n", at=math.inf, scores={"cpu": 0.15}) for _ in range(2)]
 
-    found = without_departed(make_gated(use=[0.9], pressure=[0.4]), left, arithmetic=ARITHMETIC)
+    found = without_departed(make_gated(use=[0.9], pressure=[0.4]), left, signals=SIGNALS)
 
     assert found.scores[0, 0].tolist() == pytest.approx([0.6])
 
@@ -332,7 +336,7 @@ def test_pods_that_left_on_their_own_are_taken_off_as_their_samples_fade() -> No
         DepartedLoad(node="ghost", resource="cpu", scores=np.array([0.3])),
     ]
 
-    found = without_departed(make_saturated(), (), arithmetic=ARITHMETIC, gone=left)
+    found = without_departed(make_saturated(), (), signals=SIGNALS, gone=left)
 
     assert found.scores[0, 1].tolist() == pytest.approx([0.9, 0.9, 0.9, 1.0, 1.1])
     assert found.scores[0, 0].tolist() == pytest.approx([0.1] * 5)
@@ -342,5 +346,5 @@ def test_pods_that_left_on_their_own_are_taken_off_as_their_samples_fade() -> No
 def test_without_departures_or_evaluations_nothing_changes() -> None:
     busy, empty = make_saturated(), compute_saturation(make_history({}, columns=0), make_signals("cpu"), nodes=("n",))
 
-    assert without_departed(busy, [Departure(node="ghost", at=NOW)], arithmetic=ARITHMETIC) is busy
-    assert without_departed(empty, [Departure(node="n", at=NOW)], arithmetic=ARITHMETIC) is empty
+    assert without_departed(busy, [Departure(node="ghost", at=NOW)], signals=SIGNALS) is busy
+    assert without_departed(empty, [Departure(node="n", at=NOW)], signals=SIGNALS) is empty

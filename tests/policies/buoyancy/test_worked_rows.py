@@ -5,7 +5,7 @@ import math
 import numpy as np
 import pytest
 
-from policies.buoyancy.assumed_load import LoadChange, SampleWindow, assumed_node_load
+from policies.buoyancy.assumed_load import SampleWindow, assumed_node_load
 from policies.buoyancy.contention import Trigger, detect_contention
 from policies.buoyancy.node_scores import NodeSlacks, median_of_counts, score_nodes
 from policies.buoyancy.saturation import Anchors, compute_saturation, gated, normalise
@@ -152,7 +152,7 @@ def test_moves(row: MoveRow) -> None:
 
 @pytest.mark.parametrize("row", named(LOADS))
 def test_assumed_load(row: LoadRow) -> None:
-    changes = [LoadChange(at=1000.0 + row.bound_after, use=request) for request in row.requests]
+    changes = [(1000.0 + row.bound_after, request) for request in row.requests]
     sampling = SampleWindow(newest=1000.0, rate_window=row.rate_window)
 
     load = assumed_node_load(changes, sampling=sampling, full_capacity=row.allocatable)

@@ -60,7 +60,7 @@ def test_a_claim_lasts_five_seconds() -> None:
     claims.put(claim_room(pending("b"), ["n1"], now=11.0))
 
     assert claims.expire(10.0 + LIVES_FOR - 0.001) == []
-    assert [claim.uid for claim in claims.expire(10.0 + LIVES_FOR)] == ["uid-a"]
+    assert [claim.pod.uid for claim in claims.expire(10.0 + LIVES_FOR)] == ["uid-a"]
     assert claims.on("n1") == pending("b").requests.amounts
 
 

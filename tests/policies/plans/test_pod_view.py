@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from policies.model.plan import Plan
 from policies.model.policy import Policy
-from policies.plans.pod_view import LEADER_SILENT_FOR, HeldPodCount, barred_by_anti_affinity, is_held, plan_may_come
+from policies.plans.pod_view import LEADER_SILENT_FOR, barred_by_anti_affinity, is_held, plan_may_come
 from policies.values.cluster import Node
 from policies.values.pods import Constraints, Pod, PodTerm
 from policies.values.resources import LabelSelector, Operator, Requirement
@@ -107,24 +107,20 @@ def test_nodes_that_go_while_they_are_looked_at_disturb_nobody() -> None:
     ]
 
 
-CROWD = HeldPodCount(others=0, most=1)
-
-
 def test_a_blocking_run_holds_everybody_whatever_the_plan_says() -> None:
-    assert is_held(make_plan(revision=0), HeldPodCount(others=99, most=0), everybody=True)
-    assert not is_held(make_plan(revision=0, hold="all"), CROWD, everybody=False)
+    assert is_held(make_plan(revision=0), everybody=True, already=False, free_places=-99)
+    assert not is_held(make_plan(revision=0, hold="all"), everybody=False, already=False, free_places=1)
 
 
 def test_under_reservations_nobody_is_held() -> None:
-    assert not is_held(make_plan(), CROWD, everybody=False)
+    assert not is_held(make_plan(), everybody=False, already=False, free_places=1)
 
 
 @given(st.lists(st.integers(0, 9), max_size=30), st.integers(0, 5))
 def test_hold_all_holds_so_many_pods_and_those_again(asks: list[int], most: int) -> None:
     plan, held = make_plan(hold="all"), set[int]()
     for pod in asks:
-        crowd = HeldPodCount(others=len(held - {pod}), most=most, already=pod in held)
-        answer = is_held(plan, crowd, everybody=False)
+        answer = is_held(plan, everybody=False, already=pod in held, free_places=most - len(held - {pod}))
         assert answer or pod not in held
         held |= {pod} if answer else set()
 

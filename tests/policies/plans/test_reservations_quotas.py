@@ -125,4 +125,4 @@ def test_pods_that_end_where_others_are_awaited_make_way() -> None:
         make_pod("beside", node="n2", terminating=True),
     ]
 
-    assert [pod.name for pod in terminating_predecessors(plan, pods)] == ["ending"]
+    assert [pod.name for pod in terminating_predecessors(plan, pods, left=remaining_counts(plan, pods))] == ["ending"]

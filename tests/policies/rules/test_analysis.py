@@ -15,7 +15,7 @@ from policies.model.policy import Policy
 from policies.model.rules.load import BUOYANCY
 from policies.objectives.evaluation import node_slacks
 from policies.rules import analysis
-from policies.rules.analysis import SignalAnalysis, analyse_signals, arithmetic, without_departed_load
+from policies.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
 from policies.rules.load import saturated_nodes
 from policies.rules.objectives import soft_slo
 from policies.values.cluster import Cluster
@@ -222,13 +222,6 @@ def test_the_strategy_reaches_both_rules() -> None:
 
     assert {proposal.rule for proposal in proposals(world_of(raw)) if proposal.candidates} == {"soft-slo", "buoyancy"}
     assert refusable(world_of(raw)).keys() == set(NODES)
-
-
-def test_arithmetic_is_the_policys() -> None:
-    found = arithmetic(make_policy("psi", signal={"additive": False, "rate_window": 90.0}).signals)
-
-    assert found.additive == frozenset()
-    assert found.rate_windows == {"psi": 90.0}
 
 
 @pytest.mark.parametrize("columns", [1, 3, SPAN + 1])

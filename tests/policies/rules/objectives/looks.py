@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from policies.eviction.context import preview_context
 from policies.model.scope import Selector
 from policies.rules.objectives.learning import learn
 from policies.rules.registry import RuleInput, rules_for
@@ -49,5 +50,6 @@ def proposed(*looks, known=None):
     """Return the proposals at the last of these looks."""
     known = known or learned(*looks)
     cluster = replace(looks[-1].cluster, now=known.at)
-    given = RuleInput(cluster, POLICY, replace(looks[-1], cluster=cluster, tolerances=known))
+    context = preview_context(cluster, POLICY, observing=True)
+    given = RuleInput(cluster, POLICY, replace(looks[-1], cluster=cluster, tolerances=known), context)
     return [proposal for rule in rules_for(POLICY) for proposal in rule.proposals(given)]

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from policies.eviction.context import preview_context
 from policies.rules.registry import RuleInput, rules_for
 from policies.rules.repair.stuck import why_stuck
 from policies.values.evictions import Action
@@ -32,7 +33,8 @@ def pod(phase="Running", *main, ready=False, init=(), ephemeral=(), reason="", n
 
 def proposed(rule, *pods):
     policy = policy_with(f"{{{rule}}}")
-    given = RuleInput(make_cluster(nodes=[make_node()], pods=pods), policy, None)
+    cluster = make_cluster(nodes=[make_node()], pods=pods)
+    given = RuleInput(cluster, policy, None, preview_context(cluster, policy, observing=True))
     return [one for each in rules_for(policy) for found in each.proposals(given) for one in found.candidates]
 
 
