@@ -385,9 +385,7 @@ def history_scope(cluster: Cluster, record_list: RecordList, policy: Policy) -> 
     )
 
 
-def propose(
-    state: CycleState, rules: Iterable[Rule], *, context: EvictionContext | None = None
-) -> tuple[Proposal, ...]:
+def propose(state: CycleState, rules: Iterable[Rule], *, context: EvictionContext) -> tuple[Proposal, ...]:
     """Return the proposals of the given rules, in their order.
 
     All are refused if the signals may mix several clusters. The rules share the indexes of `context`.

@@ -72,8 +72,9 @@ def decide(nodes, pods, *, records=(), cache=None, failures=None):
             state, analysis=analysis.with_memory(state.analysis, wanted, past, Traces(times=TIMES, use=past))
         )
     state = state.with_pod_use({"memory": past}).with_standings({})
-    proposals = propose(state, rules_for(POLICY))
-    return choose(proposals, state.context(own_namespace="own"), state.standings, state.recovering)
+    context = state.context(own_namespace="own")
+    proposals = propose(state, rules_for(POLICY), context=context)
+    return choose(proposals, context, state.standings, state.recovering)
 
 
 def moves(outcomes):
