@@ -49,7 +49,7 @@ def record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPo
 
     Return the state with the updated records, and the moves that were judged.
     """
-    if not (state.record_list.records and deps.leads() and deps.record_store.stores_benefits):
+    if not (state.record_list.records and deps.leads()):
         return state, ()
     # Judging a move measures what its replacement uses. The state keeps that, so that it is not queried twice.
     replacement_use = dict(state.replacements)

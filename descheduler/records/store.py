@@ -44,6 +44,7 @@ _SETTLE_EVERY: Final = 5.0
 # only its own fields, so neither overwrites the other.
 _ATTEMPT_FIELDS: Final = frozenset({"state", "answer", "endedAt"})
 _LANDING_FIELDS: Final = frozenset({"landing", "replacement", "node", "readyAt", "leftAt", "after"})
+_BENEFIT_FIELDS: Final = frozenset({"benefit", "after"})
 # A backlog is deleted over several cycles, to keep each cycle short. The number is arbitrary.
 _FORGET_AT_ONCE: Final = 100
 _KEEP_CLEAN_UPS: Final = 3600.0  # seconds; arbitrary: long enough to look one up
@@ -284,7 +285,6 @@ class RecordStore:
 
     def __init__(self, api: KubeApi, *, namespace: str, writer: str, clock: Clock) -> None:
         self.writer = writer
-        self.stores_benefits = True  # the API server drops fields that an older CRD lacks
         self._api = api
         self._namespace = namespace
         self._clock = clock
@@ -299,7 +299,6 @@ class RecordStore:
         self._called: dict[str, float] = {}
         self._timed_out: set[str] = set()
         self._unwritten: dict[str, EvictionAnswer] = {}
-        self._unstored_exits: dict[str, float] = {}  # `leftAt` by record, where an older CRD has dropped it
 
     def read(self) -> RecordList:
         """List all records, at a resource version that includes every earlier write.
@@ -319,11 +318,7 @@ class RecordStore:
         return record_list
 
     def read_again(self) -> RecordList:
-        """Return what `read` would, but list only the records that can have changed since the last `read`.
-
-        Raises:
-            RecordsUnreadable: not every record could be read, so the usage of the limits is unknown.
-        """
+        """Do what `read` would, but list only the records that can have changed since the last `read`."""
         archive = self._archive
         if not archive.is_usable(self._clock.monotonic()):
             return self.read()
@@ -352,16 +347,9 @@ class RecordStore:
     def _dated_records(self, page: listing.RawList, records: Iterable[EvictionRecord]) -> RecordList:
         now = self._time_of(page)
         self._period = period_at(now)
-        if self._unstored_exits:
-            records = map(self._with_exit, records)
         dated = [record if record.surge is None else _dated(record, now) for record in records]
         self._last_read = latest = self._last_read.replaced_by(dated)
         return RecordList(records=latest, now=now)
-
-    def _with_exit(self, record: EvictionRecord) -> EvictionRecord:
-        if (left_at := self._unstored_exits.get(record.name)) is None:
-            return record
-        return replace(record, verification=replace(record.verification, left_at=left_at))
 
     def _change(self, method: str, name: str, **how: Any) -> api.ApiResponse:  # noqa: ANN401  # those of `request`
         """Patch or delete a record. Whatever the response, the archive no longer vouches for it."""
@@ -504,26 +492,19 @@ class RecordStore:
 
     def land(self, record: EvictionRecord, verification: Verification) -> bool:
         """Write where the replacement landed. Return False on failure; the next run tries again."""
-        try:
-            stored = self._patch(replace(record, verification=verification), _LANDING_FIELDS)
-        except api.ApiError as error:
-            _LOG.warning("failed to update record %s with the replacement's outcome: %s", record.name, error)
-            return False
-        if verification.left_at is not None and "leftAt" not in stored:
-            self._unstored_exits[record.name] = verification.left_at
-        return True
+        return self._try_patch(replace(record, verification=verification), _LANDING_FIELDS, "the replacement's outcome")
 
     def write_benefit(self, record: EvictionRecord, verification: Verification) -> bool:
         """Write what a move has achieved. Return False on failure; the next run tries again."""
+        return self._try_patch(replace(record, verification=verification), _BENEFIT_FIELDS, "the move's benefit")
+
+    def _try_patch(self, record: EvictionRecord, fields: frozenset[str], what: str) -> bool:
         try:
-            stored = self._patch(replace(record, verification=verification), frozenset({"benefit", "after"}))
+            self._patch(record, fields)
         except api.ApiError as error:
-            _LOG.warning("failed to update record %s with the move's benefit: %s", record.name, error)
+            _LOG.warning("failed to update record %s with %s: %s", record.name, what, error)
             return False
-        if "benefit" not in stored and self.stores_benefits:
-            _LOG.warning("moves are not judged: the EvictionRecord CRD is outdated; apply the new one and restart")
-            self.stores_benefits = False
-        return "benefit" in stored
+        return True
 
     def forget(self, records: tuple[EvictionRecord, ...]) -> None:
         """Delete expired records, oldest first, up to a limit per call."""
@@ -531,15 +512,13 @@ class RecordStore:
             body = {"preconditions": {"resourceVersion": record.resource_version}}
             try:
                 self._change("DELETE", record.name, body=body)
-                self._unstored_exits.pop(record.name, None)
             except api.ApiError as error:
                 _LOG.warning("failed to delete record %s: %s", record.name, error)
 
-    def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> Mapping[str, object]:
-        """Write some fields of a record's status, and return the status that the API server stored."""
+    def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> None:
+        """Write some fields of a record's status."""
         status = {key: value for key, value in custom_resources.encode_record_status(record).items() if key in fields}
-        answer = self._change("PATCH", record.name, body={"status": status}, content_type=MERGE_PATCH)
-        return answer.body.get("status") or {}
+        self._change("PATCH", record.name, body={"status": status}, content_type=MERGE_PATCH)
 
 
 class EmptyRecordStore(RecordStore):

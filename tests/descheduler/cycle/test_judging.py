@@ -71,14 +71,3 @@ def test_a_move_costs_one_write_in_five_minutes():
     written = [len(process.run(after=60).judged) for _ in range(5)]
 
     assert sum(written) == 1
-
-
-def test_judging_stops_if_an_older_crd_drops_the_benefit(monkeypatch, caplog):
-    site = moved()
-    site.clock.advance(300)
-    process = site.process()
-    monkeypatch.setattr(process.keeper, "_patch", lambda *_: {})
-
-    assert process.run().judged == ()
-    assert not process.keeper.stores_benefits
-    assert "the EvictionRecord CRD is outdated" in caplog.text

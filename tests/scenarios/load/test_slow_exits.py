@@ -3,7 +3,6 @@
 import pytest
 
 from bayplan.status.moves import describe_moves
-from descheduler.records import store
 from policies.eviction.benefit import verdict_of
 from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.surges import SURGE
@@ -74,17 +73,6 @@ def test_a_later_overload_is_seen_after_a_quick_exit_and_a_restart(shop, surges)
     shop.wait(150)
 
     assert shop.evicted() == ["worker", "web"]
-
-
-def test_an_exit_is_remembered_if_an_older_crd_drops_it(shop, monkeypatch):
-    monkeypatch.setattr(store, "_LANDING_FIELDS", store._LANDING_FIELDS - {"leftAt"})
-    move_worker(shop)
-    end_worker(shop)
-    shop.uses("base", 6.5)
-
-    shop.wait(360)
-
-    assert (shop.evicted(), shop.records()[0].verification.left_at) == (["worker", "web"], None)
 
 
 def test_memory_that_a_moved_pod_keeps_is_freed_by_another(shop):
