@@ -208,7 +208,7 @@ class SimulatedDescheduler:
                 holds.reflector.step(self._turns.stop)
         if not self.process.elector.rests_for:
             self._every(_RENEW_INTERVAL, "lease", self.process.elector.step)
-        self._every(_RENEW_INTERVAL, "slot", plans.slot.renew)
+        self._every(_RENEW_INTERVAL, "slot", plans.deps.slot.renew)
         self._every(_PREPARE_INTERVAL, "plans", plans.prepare)
         self._every(_TRIGGER_INTERVAL, "triggers", plans.triggers.look)
         self.process.node_closer.look()

@@ -2,12 +2,10 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Protocol
 
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
-from descheduler.plans.measurements import LoadMeasurements
-from descheduler.plans.requests import PlanRequest
+from descheduler.plans.requests import PlanRequestQueue
 from descheduler.records.store import RecordStore
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
@@ -23,14 +21,6 @@ from sources.runtime import Clock
 from sources.signals.reader import Inventory, SignalReader
 
 
-class MeasurementSink(Protocol):
-    """A callback that passes the latest node measurements to the planner."""
-
-    def __call__(self, measured: LoadMeasurements, /, *, at: float) -> None:
-        """Accept measurements taken at `at` (monotonic seconds)."""
-        ...
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CycleDependencies:
     """The collaborators of a cycle.
@@ -39,10 +29,9 @@ class CycleDependencies:
     while the policy is unchanged. `policy` returns the current policy, which may have changed since the cycle began.
     `gate` lets single moves and the running plan claim in turn.
 
-    `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
-    planner. `tell_node_closer` passes on the snapshot, and the pods that a closed node might relieve. `rejection`
-    returns why the newest policy was rejected, if it was. For the first `warm_up` seconds, a lack of samples or of an
-    extender is no cause for a warning.
+    `plan_queue` takes requests and node measurements to the planner. `tell_node_closer` passes on the snapshot, and the
+    pods that a closed node might relieve. `rejection` returns why the newest policy was rejected, if it was. For the
+    first `warm_up` seconds, a lack of samples or of an extender is no cause for a warning.
     """
 
     api: KubeApi
@@ -60,8 +49,7 @@ class CycleDependencies:
     own_namespace: str
     seed: int = 0
     gate: EvictionGate = field(default_factory=EvictionGate)
-    ask: Callable[[PlanRequest], None] = lambda _: None
-    tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
+    plan_queue: PlanRequestQueue = field(default_factory=PlanRequestQueue)
     rejection: Callable[[], str | None] = lambda: None
     tell_node_closer: Callable[[Cluster, Iterable[str]], None] = lambda _cluster, _stranded: None
     tell_misses: Callable[[Iterable[Miss]], None] = lambda _: None  # those that hold consolidation up

@@ -71,7 +71,7 @@ class PlanRequester:
         pod_use = self._signals.additive_use(state, loaded)
         # Without measurements, the planner would assume that each pod uses what it requests. It could then overload
         # another node, so no plan is asked for.
-        if not self._signals.was_read(pod_use, state, loaded):
+        if pod_use is None:
             return
         measured = collect_measurements(state, pods=pod_use, workloads=workload_use)
         # A plan has the limits and the price of one rule, and exchanges pods on one node. So the nodes take turns.
@@ -111,7 +111,7 @@ class PlanRequester:
         return stuck
 
     def _ask(self, request: PlanRequest, *, observed: bool) -> None:
-        self._deps.ask(replace(request, observed=True) if observed else request)
+        self._deps.plan_queue.ask(replace(request, observed=True) if observed else request)
 
 
 def _turn_at(now: float, policy: Policy) -> int:

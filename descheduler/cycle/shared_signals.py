@@ -30,7 +30,6 @@ class SharedSignals:
         return offered[0].cluster if (offered := self.offered) else None
 
     def await_decision(self) -> None:
-        """Wait while a cycle reads and decides."""
         with self.signals.turn():
             return
 
@@ -39,15 +38,12 @@ class SharedSignals:
         """Hand the planner the load for one attempt. Yield False if no cycle has measured under this policy."""
         try:
             with self.signals.turn():
-                self._tell_offered(loaded)
+                if (offered := self.offered) and offered[1].hash == loaded.hash:
+                    self._demanded = self.shares = True
+                    self.tell_plans(offered[0], loaded, at=offered[2])
             yield self._demanded
         finally:
             self._demanded = False
-
-    def _tell_offered(self, loaded: LoadedPolicy) -> None:
-        if (offered := self.offered) and offered[1].hash == loaded.hash:
-            self._demanded = self.shares = True
-            self.tell_plans(offered[0], loaded, at=offered[2])
 
     def end_cycle(
         self, state: CycleState, loaded: LoadedPolicy, *, at: float, wanted: bool, for_solve: bool = False
@@ -56,7 +52,7 @@ class SharedSignals:
         shared = self.shares
         self.shares = wanted or self._demanded
         if shared and not self.shares:
-            self.deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
+            self.deps.plan_queue.tell(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
         if not wanted or state.analysis is None:
             return state, {}
         return self.tell_plans(state, loaded, at=at, for_solve=for_solve)
@@ -78,7 +74,7 @@ class SharedSignals:
             measured = collect_measurements(state, pods={}, workloads=workloads)
             load = replace(load, expected=measured)
         meter: LoadMeter = _Meter(self, state, loaded, load)
-        self.deps.tell_plans(replace(measured, meter=meter), at=at)
+        self.deps.plan_queue.tell(replace(measured, meter=meter), at=at)
         return state, workloads
 
 

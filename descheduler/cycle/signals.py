@@ -192,7 +192,8 @@ class CycleSignals:
             samples = Samples(failure=self._outages.note(state), overloading=self._overloading(state, loaded))
             state = replace(state, samples=samples)
         with self._timed("evaluate"):
-            state = self._analyse_pod_use(state, pod_use, loaded)
+            users = tuple(self._top_users(state, pod_use, loaded))
+            state = replace(state.with_pod_use(pod_use), top_users=users)
         state = self._with_pod_pressure(state, loaded)
         if policy.learns_tolerances:
             with self._timed("evaluate"):
@@ -213,12 +214,6 @@ class CycleSignals:
         failures = reader.failures()
         queries = (f"{resource}.{query}" for resource in pod_use for query in ("pod", "pod_age"))
         return state.with_failures(failures, queries), pod_use
-
-    def _analyse_pod_use(self, state: CycleState, pod_use: Mapping[str, Grid], loaded: LoadedPolicy) -> CycleState:
-        """Add the pods' use to the analysis, and list the top users for the report."""
-        analysed = state.with_pod_use(pod_use)
-        top_users = tuple(self._top_users(state, pod_use, loaded))
-        return replace(analysed, top_users=top_users)
 
     def with_recent_cpu(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Add the recent CPU usage of all workers, since any might be chosen."""
@@ -338,17 +333,14 @@ class CycleSignals:
         with self._timed("signals"):
             return {name: reader.workloads(name, state.cluster.now) for name in wanted}
 
-    def additive_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
-        """Read every pod's usage of the additive resources, which is the load that moves with the pod."""
+    def additive_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid] | None:
+        """Read every pod's usage of the additive resources, whose load moves with it. Return None if a query fails."""
         reader = self._reader(state.cluster, loaded)
         resources = state.policy.signals.resources
         wanted = [name for name, signal in resources.items() if signal.additive and signal.pod is not None]
-        return {name: reader.pods(name, state.cluster.now) for name in wanted}
-
-    def was_read(self, use: Mapping[str, Grid], state: CycleState, loaded: LoadedPolicy) -> bool:
-        """Return whether the queries of `additive_use` were answered."""
-        failures = self._reader(state.cluster, loaded).failures()
-        return not any(pod_use_failure(grid, failures, name) for name, grid in use.items())
+        use = {name: reader.pods(name, state.cluster.now) for name in wanted}
+        failed = any(pod_use_failure(grid, reader.failures(), name) for name, grid in use.items())
+        return None if failed else use
 
     def _with_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Read the workloads' past usage if a move or a plan may follow.

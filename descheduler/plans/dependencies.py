@@ -2,7 +2,7 @@
 
 import math
 import random
-from collections.abc import Callable, Collection, Container, Mapping
+from collections.abc import Callable, Collection
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
@@ -14,7 +14,7 @@ from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsRe
 from descheduler.moves.surge.runner import SurgeRunner
 from descheduler.plans.autoscalers import AutoscalerWatch
 from descheduler.plans.extender_leases import Replicas
-from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.requests import PlanRequestQueue
 from descheduler.plans.store import PlanSlotStore, PlanStore
 from descheduler.records.store import RecordList, RecordStore, RecordsUnreadable, on_one_clock
 from descheduler.reporting.events import EventWriter
@@ -29,7 +29,6 @@ from policies.values.controls import Controls
 from policies.values.evictions import Refusal, Victim
 from policies.values.plans import Plan
 from policies.values.pods import Pod
-from policies.values.signals import NodeStanding
 from policies.values.tolerances import NO_TOLERANCES
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.informers import ObjectChange
@@ -97,7 +96,7 @@ class PlanMetrics:
 
 
 class ClusterReader(ClusterSource, Protocol):
-    """Cached and consistent reads of the cluster for plans."""
+    """Cached and consistent reads of the cluster for plans. A read that fails raises `ApiError`."""
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
         """Return the cached cluster. It is fresh enough for planning and waiting, but not for evicting.
@@ -150,12 +149,10 @@ class PlanDependencies:
     stopping: Callable[[], bool]
     policy: Callable[[], LoadedPolicy]
     pause: Callable[[float], bool]
-    measured_nodes: Callable[[], Container[str]] = tuple  # the nodes that the latest cycle measured
-    standings: Callable[[float], Mapping[str, NodeStanding]] = lambda _since: {}  # their scores, unless older
+    queue: PlanRequestQueue = field(default_factory=PlanRequestQueue)  # also has the latest measurements
     rng: random.Random = field(default_factory=lambda: random.Random(0))  # noqa: S311  # jitter, not a secret
     rejection: Callable[[], str | None] = lambda: None
     stops: StopTracker = field(default_factory=StopTracker)
-    latest: Callable[[], tuple[LoadMeasurements, float]] = lambda: (NOTHING_MEASURED, -math.inf)
     keeper_image: str | None = None
     autoscalers: AutoscalerWatch = field(init=False)
 
@@ -177,24 +174,25 @@ class PlanDependencies:
     @property
     def load(self) -> KnownLoad:
         """What the checks of plans know of the signals."""
-        (measured, at) = self.latest()
+        measured, at = self.queue.latest()
         since = self._stale_before()
         if measured.meter is None or at < since:
             known = NO_TOLERANCES if measured.meter is None else measured.meter.load.tolerances  # they outlast samples
-            return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since), tolerances=known)
+            standings = self.queue.standings(since)
+            return KnownLoad(measured=self.queue.measured_nodes(), standings=standings, tolerances=known)
         return measured.meter.load
 
     def measure(self, pods: Collection[Pod]) -> KnownLoad:
         """Return the load with the own use of some pods. This queries the signals, so no lock may be held."""
-        measured, at = self.latest()
+        measured, at = self.queue.latest()
         if measured.meter is not None and at < self._stale_before():  # a single run has only one cycle
             try:
                 measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.record_store.read()))
             except (ApiError, RecordsUnreadable) as error:
                 return replace(self.load, samples=Samples(failure=str(error)))
-            if self.latest()[1] < self._stale_before():
+            if self.queue.latest()[1] < self._stale_before():
                 return replace(self.load, samples=Samples(failure="measuring took longer than signals.staleAfter"))
-        meter = self.latest()[0].meter
+        meter = self.queue.latest()[0].meter
         return meter.measure(pods) if meter and pods else self.load
 
     def measure_plan(self, plan: Plan, cluster: Cluster) -> KnownLoad:

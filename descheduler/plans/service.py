@@ -1,18 +1,13 @@
-"""The planning service of a descheduler process: its wiring, its threads and the loop that serves plan requests."""
+"""The planning service of a descheduler process: its threads, its solver and the loop that serves plan requests."""
 
-import random
 import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
-from prometheus_client import CollectorRegistry
-
-from descheduler.moves.evicting import EvictionGate
-from descheduler.moves.rereading import StopTracker
-from descheduler.plans.dependencies import ClusterReader, PlanDependencies, PlanMetrics
-from descheduler.plans.extender_leases import Replicas
+from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.pacing import SearchPace
 from descheduler.plans.planner import Planner
 from descheduler.plans.requests import FAILURE, PlanRequest, PlanRequestQueue, Triggers, waiting_in_scope
@@ -26,11 +21,8 @@ from descheduler.plans.solve.request_solver import (
     PlanSolver,
     RequestSolver,
 )
-from descheduler.plans.store import PlanSlotStore, PlanStore
-from descheduler.records.store import EmptyRecordStore, RecordStore
-from descheduler.reporting.events import EventWriter
-from descheduler.reporting.reporter import Reporter
-from descheduler.solver.opening import GuardedSolver, open_solver
+from descheduler.solver import opening
+from descheduler.solver.opening import GuardedSolver
 from descheduler.solver.solution import Solver
 from policies.eviction.checks.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
@@ -40,9 +32,7 @@ from policies.plans.purposes.registry import enabled_purposes
 from policies.values.plans import CONSOLIDATION, PlanPhase
 from policies.values.pods import Pod
 from policies.values.status import State
-from sources.kube.api import KubeApi
 from sources.kube.informers import ObjectChange
-from sources.kube.leases import heartbeat_prefix
 from sources.runtime import Clock
 
 _WAIT: Final = 1.0
@@ -73,7 +63,6 @@ class PlanLoop:
     _overtaken_state: str = ""
     _failed_rank: int = field(default=0, init=False)
     _rests_since: float = field(default=0.0, init=False)
-    pods: Callable[[], Mapping[str, Pod]] | None = None
     awaits_cycle: Callable[[], bool] = lambda: False  # whether the nodes are about to be measured for the first time
     pace: Callable[[], SearchPace] = SearchPace
     between_attempts: Callable[[], None] = lambda: None
@@ -88,8 +77,6 @@ class PlanLoop:
         """Close abandoned plans when that is due, then wait up to `timeout` for a request."""
         if self.clock.monotonic() >= self._ready_at and not (self.planner.ready() and self.planner.settle()):
             self._ready_at = self.clock.monotonic() + _LOOK_EVERY
-        if self.pods is not None and self.planner.memory.why_none:
-            self.planner.no_plan.expire(self.pods())
         self.between_attempts()
         self.step(stop, timeout=timeout)
 
@@ -197,101 +184,42 @@ Task = tuple[str, Callable[[threading.Event], None]]
 OpenSolver = Callable[[Plan], GuardedSolver]
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PlanServiceSettings:
-    """The settings of a `PlanService`. `pods` returns the watched pods by UID.
+class PlanService:
+    """Owns the planning components and threads of one process. `pods` returns the watched pods by UID.
 
-    `failed_solves` is the directory for problems whose solution failed validation. By default `open_solver` opens the
-    policy's solver in a worker process. `installed` is False without Bayplan's CRDs.
+    By default `open_solver` opens the policy's solver in a worker process. That solver saves a problem in the directory
+    `failed_solves` if its solution fails validation.
     """
 
-    api: KubeApi
-    namespace: str
-    holder: str
-    policy: Callable[[], LoadedPolicy]
-    leads: Callable[[], bool]
-    reader: ClusterReader
-    pods: Callable[[], Mapping[str, Pod]]
-    events: EventWriter
-    registry: CollectorRegistry
-    clock: Clock
-    stop: threading.Event
-    seed: int = 0
-    failed_solves: Path | None = None
-    keeper_image: str | None = None
-    open_solver: OpenSolver | None = None
-    rejection: Callable[[], str | None] = lambda: None
-    installed: bool = True
-    controllers: Mapping[str, Callable[[RequestSolver], PlanningResult]] = field(default_factory=dict)
-    stops: StopTracker = field(default_factory=StopTracker)
-
-
-class PlanService:
-    """Owns the planning components and threads of one process."""
-
-    def __init__(self, setting: PlanServiceSettings, gate: EvictionGate) -> None:
-        self._setting = setting
+    def __init__(
+        self,
+        deps: PlanDependencies,
+        *,
+        pods: Callable[[], Mapping[str, Pod]],
+        stop: threading.Event,
+        controllers: Mapping[str, Callable[[RequestSolver], PlanningResult]],
+        open_solver: OpenSolver | None,
+        failed_solves: Path | None,
+    ) -> None:
+        self.deps = deps
+        self.queue = deps.queue
+        self._pods = pods
+        self._stop = stop
+        self._open_solver = open_solver or partial(opening.open_solver, resident=True, folder=failed_solves)
         self._solver: tuple[object, GuardedSolver] | None = None
         self._opening = threading.Lock()
         self._solved_at = 0.0
-        self.queue = PlanRequestQueue()
-        self.slot = PlanSlotStore(setting.api, namespace=setting.namespace, holder=setting.holder, clock=setting.clock)
-        self.replicas = Replicas(
-            setting.api,
-            namespace=setting.namespace,
-            clock=setting.clock,
-            prefix=lambda: heartbeat_prefix(setting.policy().policy),
-        )
-        self.metrics = PlanMetrics(setting.registry)
-        self.planner = Planner(
-            deps=self._deps(gate),
-            solver=PlanSolver(solver=self._opened, clock=setting.clock),
-            controllers=setting.controllers,
-        )
-        self.triggers = Triggers(queue=self.queue, policy=setting.policy, pods=setting.pods, clock=setting.clock)
+        solver = PlanSolver(solver=self._opened, clock=deps.clock)
+        self.planner = Planner(deps=deps, solver=solver, controllers=controllers)
+        self.triggers = Triggers(queue=self.queue, policy=deps.policy, pods=pods, clock=deps.clock)
         self.attempts = PlanLoop(
             queue=self.queue,
             planner=self.planner,
-            policy=setting.policy,
-            clock=setting.clock,
-            pods=setting.pods,
+            policy=deps.policy,
+            clock=deps.clock,
             pace=lambda: self.triggers.pace,
             observed_pace=lambda: self.triggers.observed_pace,
             between_attempts=self._between_attempts,
-        )
-
-    def _deps(self, gate: EvictionGate) -> PlanDependencies:
-        setting = self._setting
-        return PlanDependencies(
-            api=setting.api,
-            namespace=setting.namespace,
-            reader=setting.reader,
-            store=PlanStore(setting.api, namespace=setting.namespace, clock=setting.clock),
-            slot=self.slot,
-            replicas=self.replicas,
-            keeper_image=setting.keeper_image,
-            # A separate writer ID, or the cycles would settle a record whose eviction a plan is about to request.
-            record_store=(RecordStore if setting.installed else EmptyRecordStore)(
-                setting.api,
-                namespace=setting.namespace,
-                writer=f"{setting.holder}/plan",
-                clock=setting.clock,
-            ),
-            events=setting.events,
-            reporter=Reporter(setting.api, namespace=setting.namespace),
-            metrics=self.metrics,
-            gate=gate,
-            measured_nodes=self.queue.measured_nodes,
-            standings=self.queue.standings,
-            latest=self.queue.latest,
-            clock=setting.clock,
-            leads=setting.leads,
-            stopping=setting.stop.is_set,
-            policy=setting.policy,
-            pause=setting.stop.wait,
-            rejection=setting.rejection,
-            stops=setting.stops,
-            rng=random.Random(setting.seed),  # noqa: S311  # names and jitter, not secrets
         )
 
     @property
@@ -302,11 +230,11 @@ class PlanService:
     @property
     def last_tasks(self) -> tuple[Task, ...]:
         """The tasks that keep running until the last plan is closed."""
-        return ("plan-slot", self.slot.run), ("plan-replicas", self._prepare)
+        return ("plan-slot", self.deps.slot.run), ("plan-replicas", self._prepare)
 
     def heard(self, change: ObjectChange) -> None:
         """Pass a watch event to the cluster reader and the triggers."""
-        self._setting.reader.heard(change)
+        self.deps.reader.heard(change)
         self.triggers.heard(change)
 
     def continue_consolidation(self) -> None:
@@ -319,7 +247,7 @@ class PlanService:
 
         The cycle's request comes first, then placing pending pods, then the purposes that have a period.
         """
-        policy = self._setting.policy().policy
+        policy = self.deps.policy().policy
         seen = self.planner.last_cycle.cluster() if self.planner.last_cycle else None
         # An attempt would list the cluster again.
         if policy.plan.trigger != "off" and (seen is None or waiting_in_scope(seen.pods, policy)):
@@ -340,11 +268,11 @@ class PlanService:
         return result
 
     def _attempt_next(self) -> PlanningResult | None:
-        request = self.queue.take(0.0, stop=self._setting.stop)
+        request = self.queue.take(0.0, stop=self._stop)
         if request is None:
             return None
         try:
-            return self.planner.attempt(request, self._setting.policy(), self.queue)
+            return self.planner.attempt(request, self.deps.policy(), self.queue)
         finally:
             self.queue.done()
             self._leave_nothing_open()
@@ -352,29 +280,29 @@ class PlanService:
     def _leave_nothing_open(self) -> None:
         """Before exiting, retry closing open plans and settle unanswered eviction calls."""
         for _ in range(_CLEANUP_TRIES):
-            if not self._setting.leads() or self.planner.ready() or self._setting.stop.wait(_CLEANUP_PAUSE):
+            if not self.deps.leads() or self.planner.ready() or self._stop.wait(_CLEANUP_PAUSE):
                 break
         self.planner.settle()
-        self.planner.deps.record_store.see_settled(self.planner.settle, stop=self._setting.stop)
+        self.deps.record_store.see_settled(self.planner.settle, stop=self._stop)
 
     def details(self) -> dict[str, Any]:
         plan = self.planner.memory.current
-        held = self.slot.held
+        held = self.deps.slot.held
         return {
-            "trigger": self._setting.policy().policy.plan.trigger,
+            "trigger": self.deps.policy().policy.plan.trigger,
             "solving": self.queue.computing,
             "waiting": [request.trigger for request in self.queue.in_order()],
             "plan": None if plan is None else plan.name,
             "whyNone": self.planner.memory.why_none or None,
             "slot": None if held is None else held.plan,
-            "replicas": [f"{lease.name} {lease.plan or 'obeys none'}" for lease in self.replicas.live()],
+            "replicas": [f"{lease.name} {lease.plan or 'obeys none'}" for lease in self.deps.replicas.live()],
         }
 
     def measure(self) -> None:
         """Bring the gauges up to date before they are read."""
-        self.metrics.in_force.set(float(self.slot.held is not None))
-        if not (self._setting.leads() and self._setting.policy().policy.plan.consolidation.enabled):
-            self.metrics.removable.set(0)
+        self.deps.metrics.in_force.set(float(self.deps.slot.held is not None))
+        if not (self.deps.leads() and self.deps.policy().policy.plan.consolidation.enabled):
+            self.deps.metrics.removable.set(0)
 
     def close(self) -> None:
         """Close the solver; call this while nothing is being solved."""
@@ -397,38 +325,33 @@ class PlanService:
 
     def prepare(self) -> None:
         """Open the solver if necessary and poll the replicas' Leases, or else poll only during an attempt."""
-        solves = self._setting.policy().policy.keeps_planner_ready
+        solves = self.deps.policy().policy.keeps_planner_ready
         if solves:
             self._opened()
-        if solves or (self.queue.busy and self._setting.leads()):
-            self.replicas.look()
+        if solves or (self.queue.busy and self.deps.leads()):
+            self.deps.replicas.look()
 
     def _between_attempts(self) -> None:
-        self._close_idle_solver()
-        setting = self._setting
-        if self.planner.deps.autoscalers.has_news(setting.pods, setting.policy().policy, now=setting.reader.now()):
-            self.triggers.ask_again()
-
-    def _close_idle_solver(self) -> None:
-        setting = self._setting
-        idle = self._solver is not None and setting.clock.monotonic() - self._solved_at > _SOLVER_IDLE
-        if idle and not setting.policy().policy.keeps_planner_ready:
+        policy = self.deps.policy().policy
+        if self.planner.memory.why_none:
+            self.planner.no_plan.expire(self._pods())
+        is_idle = self._solver is not None and self.deps.clock.monotonic() - self._solved_at > _SOLVER_IDLE
+        if is_idle and not policy.keeps_planner_ready:
             self.close()
+        if self.deps.autoscalers.has_news(self._pods, policy, now=self.deps.reader.now()):
+            self.triggers.ask_again()
 
     def _opened(self) -> Solver:
         """Return the policy's solver, which stays open until the policy wants another one."""
-        section = self._setting.policy().policy.plan
-        self._solved_at = self._setting.clock.monotonic()
+        section = self.deps.policy().policy.plan
+        self._solved_at = self.deps.clock.monotonic()
         key = section.solver, section.command
         with self._opening:
             if self._solver is None or self._solver[0] != key:
                 if self._solver is not None:
                     self._solver[1].close()
-                self._solver = key, (self._setting.open_solver or self._open_resident)(section)
+                self._solver = key, self._open_solver(section)
             return self._solver[1]
-
-    def _open_resident(self, section: Plan) -> GuardedSolver:
-        return open_solver(section, resident=True, folder=self._setting.failed_solves)
 
 
 def _says_more(later: PlanningResult | None, earlier: PlanningResult | None) -> bool:

@@ -11,7 +11,7 @@ from threading import Event
 from typing import Final
 
 from descheduler.cycle.cycle import Cycle
-from descheduler.process.leader_election import Elector
+from descheduler.process.leader_election import LEASE, Elector
 from descheduler.records.store import RecordStore
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.metrics import Metrics
@@ -138,7 +138,7 @@ class CycleRunner:
             if loaded.policy.enrols:
                 self.cycle.enrolment.fail_open()
             holder = self.elector.other or "an unknown process"
-            raise NotLeading(f"the lease {self.elector.terms.name} is held by {holder}")
+            raise NotLeading(f"the lease {LEASE} is held by {holder}")
         result = self._run(loaded, surge_wait=_SURGE_WAIT)
         self.record_store.see_settled(self.cycle.settle, stop=self.stop)
         return result

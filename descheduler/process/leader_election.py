@@ -1,8 +1,8 @@
 """Leader election on a Lease, timed only by this process's monotonic clock.
 
-Another holder is presumed dead when the Lease has not changed for `duration`; its renewTime is ignored because its
-clock may be wrong. This process stops leading `deadline` after the *start* of its last successful renewal, before
-another can take over.
+Another holder is presumed dead when the Lease has not changed for 15 s; its renewTime is ignored because its clock may
+be wrong. This process stops leading 10 s after the *start* of its last successful renewal, before another can take
+over.
 
 `kubernetes.leaderelection` goes by the wall clock, and its requests have no deadline. With it, a clock that is set or a
 request that hangs could leave two leaders evicting at once.
@@ -23,37 +23,15 @@ from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.elector")
 
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class LeaseSettings:
-    """The Lease's name and times in seconds.
-
-    `duration` is how long other processes wait before taking over an unchanged Lease. `deadline` is how long one
-    renewal lets this process lead. `retry` is the interval between attempts to acquire or renew; an idle leader
-    renews after half of `deadline`.
-    """
-
-    namespace: str
-    holder: str
-    name: str = "bayplan-descheduler"
-    duration: float = 15.0
-    deadline: float = 10.0
-    retry: float = 2.0
-
-    def __post_init__(self) -> None:
-        if not 0 < self.retry < self.deadline < self.duration:
-            raise ValueError(
-                f"invalid lease times {self.retry} s, {self.deadline} s, {self.duration} s: "
-                "expected 0 < retry < deadline < duration"
-            )
+LEASE: Final = "bayplan-descheduler"
+_DURATION: Final = 15.0  # seconds that other processes wait before they take over an unchanged Lease
+_DEADLINE: Final = 10.0  # seconds for which one renewal lets this process lead; it must be less than the duration
+_RETRY: Final = 2.0  # seconds between attempts to acquire or renew; an idle leader renews after half of the deadline
 
 
 @dataclass(frozen=True, slots=True)
 class _Seen:
-    """The last seen state of a Lease that another process holds.
-
-    `since` (monotonic seconds) is when this version was first seen.
-    """
+    """A Lease that another process holds. `since` (monotonic seconds) is when this version was first seen."""
 
     version: str
     holder: str
@@ -63,8 +41,9 @@ class _Seen:
 class Elector:
     """Acquires, renews and releases the Lease. One thread calls `step`; any thread may call `leads`."""
 
-    def __init__(self, api: KubeApi, terms: LeaseSettings, *, clock: Clock, seed: int = 0) -> None:
-        self.terms = terms
+    def __init__(self, api: KubeApi, *, namespace: str, holder: str, clock: Clock, seed: int = 0) -> None:
+        self._namespace = namespace
+        self._holder = holder
         self._api = api
         self._clock = clock
         self._rng = random.Random(seed)  # noqa: S311  # retry jitter, not cryptography
@@ -77,9 +56,9 @@ class Elector:
         self.busy: Callable[[], bool] = lambda: False  # whether a short loss of the lead would abort some work
 
     def leads(self) -> bool:
-        """Return whether this process is the leader, i.e. its last renewal began less than `deadline` ago."""
+        """Return whether this process is the leader, i.e. its last renewal began less than `_DEADLINE` ago."""
         renewed = self._renewed
-        return renewed is not None and self._clock.monotonic() - renewed < self.terms.deadline
+        return renewed is not None and self._clock.monotonic() - renewed < _DEADLINE
 
     @property
     def other(self) -> str | None:
@@ -92,7 +71,7 @@ class Elector:
         renewed = self._renewed
         if renewed is None or self.trouble is not None or self.busy():
             return 0.0
-        return max(0.0, renewed + self.terms.deadline / 2 - self._clock.monotonic())
+        return max(0.0, renewed + _DEADLINE / 2 - self._clock.monotonic())
 
     def step(self) -> bool:
         """Try once to acquire or renew the Lease, and return whether this process is the leader.
@@ -108,13 +87,13 @@ class Elector:
             except ApiError as error:
                 lost_race = isinstance(error, Conflict) and not before  # replicas start at the same moment
                 if not lost_race and str(error) != str(self.trouble):
-                    _LOG.warning("the lease %s could not be renewed: %s", self.terms.name, error)
+                    _LOG.warning("the lease %s could not be renewed: %s", LEASE, error)
                 self.trouble = error
             else:
                 self.trouble = None
             after = self.leads()
         if before is not after:
-            _LOG.info("leadership %s", "acquired" if after else "lost", extra={"lease": self.terms.name})
+            _LOG.info("leadership %s", "acquired" if after else "lost", extra={"lease": LEASE})
         return after
 
     def run(self, stop: threading.Event) -> None:
@@ -126,12 +105,12 @@ class Elector:
     def take(self, pause: Callable[[float], bool]) -> bool:
         """Try to acquire the Lease for a `--once` run, and return whether that succeeded.
 
-        Wait up to `duration` for a dead holder's Lease to expire or for API errors to clear. Give up early if another
+        Wait up to `_DURATION` for a dead holder's Lease to expire or for API errors to clear. Give up early if another
         holder proves to be alive, or if `pause` returns True.
         """
         began = self._clock.monotonic()
         while not self.step():
-            tried_enough = self.trouble is not None and self._clock.monotonic() - began >= self.terms.duration
+            tried_enough = self.trouble is not None and self._clock.monotonic() - began >= _DURATION
             if self._alive or tried_enough or pause(self._pace()):
                 return False
         return True
@@ -149,21 +128,18 @@ class Elector:
                 if lease is not None and self._is_ours(lease):
                     self._write(lease, holder="")
             except ApiError as error:
-                _LOG.warning("the lease %s could not be released and will expire: %s", self.terms.name, error)
+                _LOG.warning("the lease %s could not be released and will expire: %s", LEASE, error)
 
     def _pace(self) -> float:
-        return self.terms.retry * (1.0 + 0.2 * self._rng.random())
+        return _RETRY * (1.0 + 0.2 * self._rng.random())
 
     def _try(self) -> None:
         started = self._clock.monotonic()
         lease = self._read()
-        if lease is None and self._may_still_act():
-            self._renewed = None
-            return
-        if lease is None:
+        if lease is None and not self._may_still_act():
             self._create()
-        elif self._is_ours(lease) or self._is_free(lease):
-            self._write(lease, holder=self.terms.holder)
+        elif lease is not None and (self._is_ours(lease) or self._is_free(lease)):
+            self._write(lease, holder=self._holder)
         else:
             self._renewed = None
             return
@@ -171,11 +147,11 @@ class Elector:
         self._seen = None
 
     def _is_ours(self, lease: Mapping[str, Any]) -> bool:
-        return bool(lease.get("spec", {}).get("holderIdentity") == self.terms.holder)
+        return bool(lease.get("spec", {}).get("holderIdentity") == self._holder)
 
     def _may_still_act(self) -> bool:
         """Return whether the last holder of a deleted Lease may still believe that it leads."""
-        return self._seen is not None and self._clock.monotonic() - self._seen.since < self.terms.duration
+        return self._seen is not None and self._clock.monotonic() - self._seen.since < _DURATION
 
     def _is_free(self, lease: Mapping[str, Any]) -> bool:
         holder = lease.get("spec", {}).get("holderIdentity") or ""
@@ -187,39 +163,34 @@ class Elector:
             self._alive = self._seen is not None
             self._seen = _Seen(version, holder, now)
         # Use the holder's lease duration if it is longer than ours.
-        rests = max(self.terms.duration, float(lease["spec"].get("leaseDurationSeconds") or 0))
+        rests = max(_DURATION, float(lease["spec"].get("leaseDurationSeconds") or 0))
         return now - self._seen.since >= rests
 
     def _read(self) -> dict[str, Any] | None:
         try:
-            return self._api.request(
-                "GET", leases_path(self.terms.namespace, self.terms.name), timeout=self.terms.retry
-            ).body
+            return self._api.request("GET", leases_path(self._namespace, LEASE), timeout=_RETRY).body
         except api.NotFound:
             return None
 
     def _create(self) -> None:
-        terms = self.terms
         body = {
             "apiVersion": "coordination.k8s.io/v1",
             "kind": "Lease",
-            "metadata": {"namespace": terms.namespace, "name": terms.name},
-            "spec": self._spec({}, holder=terms.holder),
+            "metadata": {"namespace": self._namespace, "name": LEASE},
+            "spec": self._spec({}, holder=self._holder),
         }
-        self._api.request("POST", leases_path(terms.namespace), body=body, timeout=terms.retry)
+        self._api.request("POST", leases_path(self._namespace), body=body, timeout=_RETRY)
 
     def _write(self, lease: Mapping[str, Any], *, holder: str) -> None:
         body = dict(lease) | {"spec": self._spec(lease.get("spec", {}), holder=holder)}
-        self._api.request(
-            "PUT", leases_path(self.terms.namespace, self.terms.name), body=body, timeout=self.terms.retry
-        )
+        self._api.request("PUT", leases_path(self._namespace, LEASE), body=body, timeout=_RETRY)
 
     def _spec(self, old: Mapping[str, Any], *, holder: str) -> dict[str, Any]:
         now = rfc3339(self._clock.now())
         changes = old.get("holderIdentity") != holder
         return dict(old) | {
             "holderIdentity": holder,
-            "leaseDurationSeconds": int(self.terms.duration),
+            "leaseDurationSeconds": int(_DURATION),
             "renewTime": now,
             "acquireTime": now if changes else old.get("acquireTime", now),
             "leaseTransitions": int(old.get("leaseTransitions") or 0) + int(changes),

@@ -8,7 +8,7 @@ import threading
 from descheduler.consolidation import patches
 from descheduler.cycle.enrolment import EnrolmentController
 from descheduler.moves.surge.undo import Undoer
-from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector
 from descheduler.records.store import RecordStore
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import Reporter
@@ -28,7 +28,7 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
     api.request("GET", custom_resources.reports_path(namespace, reporter.NAME), timeout=2.0)
     clock = SystemClock()
     wait = threading.Event().wait
-    elector = Elector(api, LeaseSettings(namespace=namespace, holder=holder), clock=clock)
+    elector = Elector(api, namespace=namespace, holder=holder, clock=clock)
     try:
         if not elector.take(wait):
             return

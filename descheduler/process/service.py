@@ -20,7 +20,7 @@ from descheduler.cycle.cycle import Cycle
 from descheduler.drains.controller import DrainController
 from descheduler.process.config import DeschedulerConfig
 from descheduler.process.cycle_runner import CYCLES_TASK, CycleRunner
-from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector
 from descheduler.process.probes import ProbeCallbacks, ProbeServer
 from descheduler.process.removal import RemovalWatcher, give_back_own
 from descheduler.process.wiring import Wiring
@@ -74,10 +74,7 @@ class Process:
         self.health = Health(setting.clock)
         self.metrics = Metrics(self.health)
         self.elector = Elector(
-            setting.api,
-            LeaseSettings(namespace=setting.namespace, holder=setting.holder),
-            clock=setting.clock,
-            seed=setting.seed,
+            setting.api, namespace=setting.namespace, holder=setting.holder, clock=setting.clock, seed=setting.seed
         )
         self._wiring = Wiring(setting, health=self.health, metrics=self.metrics, elector=self.elector)
         self.elector.busy = lambda: bool(self._wiring.gate.plan)

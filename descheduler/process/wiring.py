@@ -4,7 +4,8 @@ There are four: the cycles, the planner, the controller of the nodes that consol
 The loop gives them a `watch` of the cluster. A single run passes None, and the cluster is read by list requests.
 """
 
-from functools import partial
+import random
+from functools import cache, partial
 from typing import TYPE_CHECKING, Final
 
 from descheduler.consolidation.closed_nodes import ClosedNodeController, ClosedNodeDependencies
@@ -26,13 +27,13 @@ from policies.values import cluster
 from policies.values.plans import CONSOLIDATION
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import ClusterWatch
+from sources.kube.leases import heartbeat_prefix
 from sources.kube.workloads import ScaleReader
 from sources.runtime import Health
 
 if TYPE_CHECKING:
     from descheduler.consolidation.controller import Consolidator
     from descheduler.plans.service import PlanService
-    from descheduler.plans.solve.request_solver import PlanningResult, RequestSolver
 
 # Seconds until the kubelets' first rates are known and the extender is up. Their history takes a debounce more.
 _WARM_UP: Final = 120.0
@@ -70,34 +71,7 @@ class Wiring:
     ) -> CycleRunner:
         """Build the cycle and its runner, and connect the cycle to the other controllers."""
         setting = self._setting
-        deps = self._cycle_dependencies(watch, plans=plans, node_closer=node_closer, holds=holds)
-        cycle = Cycle(deps)
-        if plans is not None:
-            plans.planner.last_cycle = cycle.shared  # the planner reuses the signals that the cycle has read
-        return CycleRunner(
-            cycle=cycle,
-            record_store=self._record_store,
-            elector=self._elector,
-            policy=lambda: setting.policy.current,
-            metrics=self._metrics,
-            clock=setting.clock,
-            stop=setting.stop,
-            interval=setting.interval,
-            is_reported=deps.reporter.is_current_for,
-            health=self._health,
-        )
-
-    def _cycle_dependencies(
-        self,
-        watch: ClusterWatch | None,
-        *,
-        plans: PlanService | None,
-        node_closer: ClosedNodeController,
-        holds: DrainController | None,
-    ) -> CycleDependencies:
-        setting = self._setting
-        queue = plans.queue if plans else PlanRequestQueue()
-        return CycleDependencies(
+        deps = CycleDependencies(
             # The process.
             api=setting.api,
             own_namespace=setting.namespace,
@@ -121,17 +95,32 @@ class Wiring:
             # How it works with the other controllers.
             gate=self.gate,
             stops=self._stops,
-            ask=queue.ask,
-            tell_plans=queue.tell,
+            plan_queue=plans.queue if plans else PlanRequestQueue(),
             plans=plans.planner.memory.recovery.recent if plans else tuple,
             tell_node_closer=node_closer.hear_cycle,
             tell_misses=node_closer.hear_misses,
             holds=holds.reflector.values if holds else dict,
         )
+        cycle = Cycle(deps)
+        if plans is not None:
+            plans.planner.last_cycle = cycle.shared  # the planner reuses the signals that the cycle has read
+        return CycleRunner(
+            cycle=cycle,
+            record_store=self._record_store,
+            elector=self._elector,
+            policy=lambda: setting.policy.current,
+            metrics=self._metrics,
+            clock=setting.clock,
+            stop=setting.stop,
+            interval=setting.interval,
+            is_reported=deps.reporter.is_current_for,
+            health=self._health,
+        )
 
     def plan_service(self, watch: ClusterWatch | None, node_closer: ClosedNodeController) -> PlanService:
         """Build the planner, and connect it to the controller of closed nodes."""
-        from descheduler.plans import cluster_view, service  # noqa: PLC0415  # a single run without plans needs neither
+        # A single run without plans needs none of these.
+        from descheduler.plans import cluster_view, dependencies, extender_leases, service, store  # noqa: PLC0415
 
         setting = self._setting
         cluster_reader = (
@@ -139,33 +128,58 @@ class Wiring:
             if watch is None
             else cluster_view.WatchingClusterReader(watch, setting.api, setting.clock)
         )
-        settings = service.PlanServiceSettings(
+        record_store_class = RecordStore if self._installed else EmptyRecordStore
+        deps = dependencies.PlanDependencies(
             api=setting.api,
             namespace=setting.namespace,
-            holder=setting.holder,
-            policy=lambda: setting.policy.current,
-            leads=self._elector.leads,
             reader=cluster_view.ScalableOwnersReader(
                 cluster_reader,
                 ScaleReader(setting.api, setting.clock),
                 lambda: setting.policy.current.policy,
                 EnrolmentReader(setting.api, setting.namespace, setting.clock),
             ),
-            pods=dict if watch is None else partial(watch.values, cluster.PODS),
-            registry=self._metrics.registry,
-            clock=setting.clock,
-            stop=setting.stop,
-            seed=setting.seed,
-            failed_solves=setting.failed_solves,
-            keeper_image=setting.keeper_image,
-            open_solver=setting.open_solver,
+            store=store.PlanStore(setting.api, namespace=setting.namespace, clock=setting.clock),
+            slot=store.PlanSlotStore(
+                setting.api, namespace=setting.namespace, holder=setting.holder, clock=setting.clock
+            ),
+            replicas=extender_leases.Replicas(
+                setting.api,
+                namespace=setting.namespace,
+                clock=setting.clock,
+                prefix=lambda: heartbeat_prefix(setting.policy.current.policy),
+            ),
+            record_store=record_store_class(
+                setting.api, namespace=setting.namespace, writer=f"{setting.holder}/plan", clock=setting.clock
+            ),
             events=self._event_writer(watch, muted=not self._installed),
-            rejection=lambda: setting.policy.trouble,
-            installed=self._installed,
-            controllers={CONSOLIDATION: _LazyConsolidator(node_closer).serve},
+            reporter=Reporter(setting.api, namespace=setting.namespace),
+            metrics=dependencies.PlanMetrics(self._metrics.registry),
+            gate=self.gate,
             stops=self._stops,
+            clock=setting.clock,
+            leads=self._elector.leads,
+            stopping=setting.stop.is_set,
+            pause=setting.stop.wait,
+            policy=lambda: setting.policy.current,
+            rejection=lambda: setting.policy.trouble,
+            rng=random.Random(setting.seed),  # noqa: S311  # names and jitter, not secrets
+            keeper_image=setting.keeper_image,
         )
-        plans = service.PlanService(settings, self.gate)
+
+        @cache
+        def consolidator() -> Consolidator:
+            from descheduler.consolidation.controller import Consolidator  # noqa: PLC0415  # slow, and few need it
+
+            return Consolidator(node_closer)
+
+        plans = service.PlanService(
+            deps,
+            pods=dict if watch is None else partial(watch.values, cluster.PODS),
+            stop=setting.stop,
+            controllers={CONSOLIDATION: lambda solver: consolidator().serve(solver)},
+            open_solver=setting.open_solver,
+            failed_solves=setting.failed_solves,
+        )
         node_closer.on_work = plans.continue_consolidation
         return plans
 
@@ -223,17 +237,3 @@ class Wiring:
             on_failure=self._metrics.events_failed.inc,
             namespaces=watch.namespaces_seen if watch else lambda: None,
         )
-
-
-class _LazyConsolidator:
-    """Loads the code of consolidation when its first plan is due. Few policies need it, and loading takes time."""
-
-    def __init__(self, node_closer: ClosedNodeController) -> None:
-        self._node_closer = node_closer
-        self._consolidator: Consolidator | None = None
-
-    def serve(self, solver: RequestSolver) -> PlanningResult:
-        from descheduler.consolidation.controller import Consolidator  # noqa: PLC0415  # few policies need it
-
-        self._consolidator = self._consolidator or Consolidator(self._node_closer)
-        return self._consolidator.serve(solver)

@@ -80,7 +80,7 @@ class TracePlayback:
     def _solves(self) -> int:
         if self.cluster.descheduler is None:
             return 0
-        (family,) = self.cluster.descheduler.plans.metrics.solves.collect()
+        (family,) = self.cluster.descheduler.plans.deps.metrics.solves.collect()
         return int(sum(sample.value for sample in family.samples if sample.name.endswith("_total")))
 
 

@@ -7,7 +7,7 @@ from typing import Any
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions
-from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector
 from descheduler.records.store import RecordList, RecordStore
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.pods import Pod
@@ -44,8 +44,7 @@ class Process:
     def __post_init__(self) -> None:
         self.api = self.server.connect(self.name)
         clock = self.server.clock
-        terms = LeaseSettings(namespace="bayplan-system", holder=self.name)
-        self.elector = Elector(self.api, terms, clock=clock)
+        self.elector = Elector(self.api, namespace="bayplan-system", holder=self.name, clock=clock)
         self.keeper = RecordStore(self.api, namespace="bayplan-system", writer=self.name, clock=clock)
         self.elector.step()
 

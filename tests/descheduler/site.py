@@ -10,7 +10,7 @@ from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ListedClusters
 from descheduler.plans.requests import PlanRequestQueue
-from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector
 from descheduler.records.store import RecordStore
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.events import EventWriter
@@ -171,7 +171,7 @@ class Process:
         api = site.server.connect(self.name, site.rights)
         self.metrics = Metrics()
         self.gate, self.queue = EvictionGate(), PlanRequestQueue()
-        self.elector = Elector(api, LeaseSettings(namespace=OWN, holder=self.name), clock=site.clock)
+        self.elector = Elector(api, namespace=OWN, holder=self.name, clock=site.clock)
         self.keeper = RecordStore(api, namespace=OWN, writer=f"{self.name}-{random.random()}", clock=site.clock)
         self.cycle = Cycle(
             CycleDependencies(
@@ -189,8 +189,7 @@ class Process:
                 pause=self.pause,
                 own_namespace=OWN,
                 gate=self.gate,
-                ask=self.queue.ask,
-                tell_plans=self.queue.tell,
+                plan_queue=self.queue,
                 rejection=lambda: site.rejection,
             )
         )

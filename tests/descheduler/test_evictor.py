@@ -6,7 +6,7 @@ import pytest
 
 from descheduler import evictor
 from descheduler.evictor import AnswerKind, ApiEvictor, RecordingEvictor, last_check_for, still_runs
-from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector
 from policies.values.evictions import RecordState, Refusal
 from policies.values.pods import Phase, Pod
 from policies.values.surges import DETACHED, Detachment
@@ -157,7 +157,7 @@ def test_observing_reads_the_pod_and_calls_nothing(server: ApiServer, put_pod: P
 
 
 def test_a_lease_that_ran_out_while_the_pod_was_read_stops_the_call(server: ApiServer, put_pod: PutPod) -> None:
-    elector = Elector(server, LeaseSettings(namespace="bayplan-system", holder="a"), clock=server.clock)
+    elector = Elector(server, namespace="bayplan-system", holder="a", clock=server.clock)
     elector.step()
     server.clock.advance(9)
     server.faults.add(Delayed(4.9), method="GET", path="*/pods/web-0")

@@ -18,7 +18,7 @@ from descheduler.plans.planner import Planner
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue
 from descheduler.plans.solve.request_solver import PlanningResult, PlanSolver
 from descheduler.plans.store import PlanSlotStore, PlanStore
-from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector
 from descheduler.records.store import RecordStore
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.metrics import Metrics
@@ -197,7 +197,7 @@ class Process:
         self.api = api = site.server.connect(name, site.rights)
         self.metrics = Metrics()
         holder = f"{name}-{random.random()}"
-        self.elector = Elector(api, LeaseSettings(namespace=OWN, holder=holder), clock=site.clock)
+        self.elector = Elector(api, namespace=OWN, holder=holder, clock=site.clock)
         self.slot = PlanSlotStore(api, namespace=OWN, holder=holder, clock=site.clock)
         self.replicas = Replicas(api, namespace=OWN, clock=site.clock)
         self.gate = EvictionGate()

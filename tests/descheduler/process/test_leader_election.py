@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
@@ -20,8 +20,7 @@ LEASES = "*/leases*"
 
 def elector(server: ApiServer, holder: str = "a", clock: ManualClock | None = None) -> Elector:
     """Return an elector of one process."""
-    terms = LeaseSettings(namespace="bayplan-system", holder=holder)
-    return Elector(server.connect(holder), terms, clock=clock or server.clock)
+    return Elector(server.connect(holder), namespace="bayplan-system", holder=holder, clock=clock or server.clock)
 
 
 def holder(server: ApiServer) -> str:
@@ -89,9 +88,10 @@ def test_wall_clocks_prove_nothing(server: ApiServer, skew: float) -> None:
     assert second.step()
 
 
-def test_the_other_sides_longer_duration_is_respected(server: ApiServer, clock: ManualClock) -> None:
-    patient = LeaseSettings(namespace="bayplan-system", holder="a", duration=60.0)
-    Elector(server, patient, clock=clock).step()
+def test_the_other_sides_longer_duration_is_respected(server: ApiServer, clock: ManualClock, monkeypatch) -> None:
+    with monkeypatch.context() as patient:
+        patient.setattr("descheduler.process.leader_election._DURATION", 60.0)
+        elector(server, "a").step()
     second = elector(server, "b")
 
     second.step()
@@ -268,13 +268,6 @@ def test_there_are_never_two_leaders(events: list[tuple[str, float, bool]]) -> N
         electors[name].step()
         assert sum(each.leads() for each in electors.values()) <= 1
         clock.advance(pause)
-
-
-def test_times_that_could_overlap_are_refused() -> None:
-    with pytest.raises(
-        ValueError, match=r"lease times 2\.0 s, 20.0 s, 15.0 s: expected 0 < retry < deadline < duration"
-    ):
-        LeaseSettings(namespace="x", holder="a", deadline=20.0)
 
 
 @pytest.mark.parametrize(("busy", "least", "most"), [(False, 12, 12), (True, 25, 30)])

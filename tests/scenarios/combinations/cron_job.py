@@ -73,7 +73,7 @@ class CronJob:
                     return
                 process.elector.step()
                 if plans is not None:
-                    plans.slot.renew()
+                    plans.deps.slot.renew()
                 self._clock.call_after(_RENEW_EVERY, renew)
 
             self._clock.call_after(_RENEW_EVERY, renew)
