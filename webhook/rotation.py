@@ -47,7 +47,7 @@ class OwnCertificates:
         now: Callable[[], float],
         lifetime: float = LIFETIME,
     ) -> None:
-        self.trusted = False
+        self.trusted = False  # whether the API server accepts the certificate that is presented
         self._api = api
         self._tls = tls
         self._secret = f"/api/v1/namespaces/{namespace}/secrets/{route.certificates}"

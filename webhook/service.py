@@ -20,7 +20,7 @@ from webhook.reviews import ReviewEndpoint
 from webhook.rotation import LIFETIME, OwnCertificates
 from webhook.routes import DRAINS, Route
 from webhook.secret_path import SecretPath, without_secrets
-from webhook.tls import CertificateFiles, CertificateSource, ServerTls
+from webhook.tls import CertificateFiles, ServerTls
 
 _LOG: Final = logging.getLogger("webhook.service")
 _RETRY_AFTER: Final = 2.0
@@ -121,7 +121,7 @@ class WebhookService:
         found = (*stale, rejected, *unread, *self._reviewer.troubles(), *self._health.troubles())
         return [trouble for trouble in found if trouble]
 
-    def _choose_certificates(self, api: KubeApi, settings: WebhookSettings) -> CertificateSource:
+    def _choose_certificates(self, api: KubeApi, settings: WebhookSettings) -> CertificateFiles | OwnCertificates:
         if settings.tls_dir is not None:
             return CertificateFiles(settings.tls_dir, self.tls)
         server_time = self._reviewer.watch.server_time

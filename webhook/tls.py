@@ -5,7 +5,7 @@ import os
 import ssl
 import tempfile
 from pathlib import Path
-from typing import Final, Protocol
+from typing import Final
 
 from sources.connections import verify_like_go
 from webhook.certificates import Identity, read_identity
@@ -57,19 +57,6 @@ def _load_chain(context: ssl.SSLContext, pem: bytes) -> None:
         context.load_cert_chain(f"/proc/self/fd/{file.fileno()}" if in_memory else file.name)
 
 
-class CertificateSource(Protocol):
-    """Keeps a `ServerTls` supplied. `trusted` says whether the API server accepts what it presents."""
-
-    trusted: bool
-
-    def refresh(self) -> float:
-        """Do what is due, and return the seconds until the next call.
-
-        Raises:
-            ApiError, OSError, ValueError: it failed, and the present certificate stays.
-        """
-
-
 class CertificateFiles:
     """`tls.crt` and `tls.key` in a directory that somebody else renews, who also sees to the `caBundle`."""
 
@@ -80,7 +67,7 @@ class CertificateFiles:
         self._tls = tls
 
     def refresh(self) -> float:
-        """Present the files if they have changed."""
+        """Present the files if they have changed, and return the seconds until the next call."""
         certificate, key = (path.read_bytes() for path in self._paths)
         served = self._tls.identity
         if served is None or (certificate, key) != (served.certificate, served.key):  # checking an RSA key is slow

@@ -9,8 +9,7 @@ from functools import partial
 from typing import Final
 
 from descheduler.consolidation.load import fully_measured
-from descheduler.consolidation.search import find_consolidation
-from descheduler.consolidation.surge_checks import find_checking_surges_last
+from descheduler.consolidation.search import find_checking_surges_last, find_consolidation
 from descheduler.consolidation.survey import ConsolidationInput
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.problem.by_purpose import SolveInput
@@ -47,7 +46,7 @@ class CancelledError(Exception):
 
 @dataclass(slots=True)
 class Answers:
-    """The latest whole answer. `latest` is None before the first solve."""
+    """The latest whole answer, if there is one. A solve that gives way to another plan raises `CancelledError`."""
 
     latest: Consolidation | None = None
     _state: str = ""
@@ -65,11 +64,7 @@ class Answers:
         self._due_at = -math.inf
 
     def refresh(self, request_solver: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
-        """Return the latest answer, after solving again if that is due.
-
-        Raises:
-            CancelledError: the solve gave way to another plan.
-        """
+        """Return the latest answer, after solving again if that is due."""
         at = request_solver.deps.clock.monotonic()
         latest = self.latest
         dip = self._peaks.record(question.context, at=at)
@@ -98,11 +93,7 @@ class Answers:
     def find_single(
         self, request_solver: RequestSolver, question: SolveInput, closed: Collection[str]
     ) -> Consolidation:
-        """Return an answer with one node besides the closed ones. It is solved once for each whole answer.
-
-        Raises:
-            CancelledError: the solve gave way to another plan.
-        """
+        """Return an answer with one node besides the closed ones. It is solved once for each whole answer."""
         if self._single is None:
             whole = _input_of(replace(question, context=with_wider_margin(question.context, self._dip)), closed)
             limit = min(question.time_limit, _REPAIR_SECONDS)
@@ -110,11 +101,7 @@ class Answers:
         return self._single
 
     def repair(self, request_solver: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
-        """Find new moves for the closed nodes alone, sparing the other nodes of the whole answer if possible.
-
-        Raises:
-            CancelledError: the solve gave way to another plan.
-        """
+        """Find new moves for the closed nodes alone, sparing the other nodes of the whole answer if possible."""
         small = replace(
             _input_of(question, closed), only=frozenset(closed), time_limit=min(question.time_limit, _REPAIR_SECONDS)
         )

@@ -31,22 +31,21 @@ def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
     own_namespace: str,
     stop: Stop,
     seed: int = 1,
-    enrolled: bool = False,
     most_nodes: int | None = None,
     gains: bool = False,
 ) -> Consolidation:
     """Return the nodes that could go, whatever `plan.consolidation.mode` says. Closed nodes are emptied first.
 
-    With `enrolled`, or if no pod has a scheduler in scope yet, the pods of other schedulers count as in scope. With
-    `gains`, further searches tell what lifting pins would gain.
+    If no pod has a scheduler in scope yet, the pods of other schedulers count as in scope. With `gains`, further
+    searches tell what lifting pins would gain.
     """
     cluster = snapshot.cluster
-    assumed = not enrolled and (not policy.moves_pods or _is_before_enrolment(cluster, policy, own_namespace))
+    assumed = not policy.moves_pods or _is_before_enrolment(cluster, policy, own_namespace)
     context = preview_context(
         cluster,
         policy,
-        observing=enrolled or assumed,
-        hypothetical=enrolled or assumed,
+        observing=assumed,
+        hypothetical=assumed,
         records=tuple(record for record in snapshot.records if record.state is not RecordState.OBSERVED),
         own_namespace=own_namespace,
         load=KnownLoad(

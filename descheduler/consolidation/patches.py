@@ -2,6 +2,8 @@
 
 A patch replaces the whole list of taints, so each is conditional on the node's UID and resourceVersion. One that
 arrives late, or after an autoscaler has added its own taint, changes nothing.
+
+A request that fails raises `ApiError`. The node may then have changed or not.
 """
 
 import logging
@@ -27,48 +29,28 @@ Condition = Callable[[Node], bool]
 
 
 def close_node(api: KubeApi, name: str, *, by: str, until: float, only_if: Condition) -> Node | None:
-    """Close a node and return it. Return None if it is gone or `only_if` refuses.
-
-    Raises:
-        ApiError: the node may or may not be closed.
-    """
+    """Close a node and return it. Return None if it is gone or `only_if` refuses."""
     return _change(api, name, {CLOSED_BY: by, CLOSED_UNTIL: format_time(until)}, closed=True, only_if=only_if)
 
 
 def open_node(api: KubeApi, name: str, cause: OpenCause, *, at: float, only_if: Condition) -> Node | None:
-    """Open a node, note when and why, and return it. Return None if it is gone or `only_if` refuses.
-
-    Raises:
-        ApiError: the node may still be closed.
-    """
+    """Open a node, note when and why, and return it. Return None if it is gone or `only_if` refuses."""
     return _change(api, name, {OPENED_AT: format_time(at), OPENED_BECAUSE: cause}, closed=False, only_if=only_if)
 
 
 def unmark_node(api: KubeApi, name: str, *, only_if: Condition) -> Node | None:
-    """Remove the taint and all of Bayplan's annotations from a node. Return None if it is gone or `only_if` refuses.
-
-    Raises:
-        ApiError: the node may still have them.
-    """
+    """Remove the taint and all of Bayplan's annotations from a node. Return None if it is gone or `only_if` refuses."""
     return _change(api, name, {}, closed=False, only_if=only_if)
 
 
 def list_marked(api: KubeApi) -> list[Node]:
-    """Return the nodes that have Bayplan's taint or annotations.
-
-    Raises:
-        ApiError: the nodes could not be listed.
-    """
+    """Return the nodes that have Bayplan's taint or annotations."""
     nodes = listing.list_kind(api, listing.NODES).values.values()
     return [node for node in nodes if is_closed(node) or not node.annotations.keys().isdisjoint(HANDOVER_MARKS)]
 
 
 def open_all(api: KubeApi, cause: OpenCause, *, at: float) -> tuple[list[str], list[str]]:
-    """Open every closed node, and return the names of those that were opened and of those that are still closed.
-
-    Raises:
-        ApiError: the nodes could not be listed.
-    """
+    """Open every closed node. Return the names of those that were opened, and of those for which that failed."""
     opened = []
     left = []
     for node in filter(is_closed, list_marked(api)):

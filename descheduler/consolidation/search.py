@@ -2,7 +2,7 @@
 
 import math
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -21,6 +21,7 @@ from policies.consolidation.last_pods import DEFAULT_THRESHOLD
 from policies.eviction.local_data import why_data_is_not_located, why_data_is_unknown, why_volumes_are_missing
 from policies.values.consolidation import Consolidation, EmptiedNode, Move, Stay, StayReason
 from policies.values.formatting import format_count
+from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from sources.runtime import COLLECTOR
 
@@ -201,3 +202,27 @@ def _notes(survey: Survey) -> Iterator[str]:
         yield "Load is not measured, so this answer uses requests alone"
     elif blind := len(survey.load.unmeasured - survey.out_of_service):
         yield f"No pod is moved to {format_count(blind, 'node')} whose load is not measured"
+
+
+def find_checking_surges_last(
+    question: ConsolidationInput, find: Callable[[ConsolidationInput], Consolidation]
+) -> Consolidation:
+    """Search as if nothing kept a pod from surging, then check the pods that the answer surges.
+
+    A check takes several requests, and obstacles are rare. They tend to affect a whole namespace, so after finding one
+    the search is repeated with all of that namespace checked, and after finding another with everything checked.
+    """
+    context = question.context
+    namespaces = set[str]()
+
+    def obstacle(pod: Pod) -> str | None:
+        return context.surge_obstacle(pod) if pod.namespace in namespaces else None
+
+    for _ in range(2):
+        answer = find(replace(question, context=replace(context, surge_obstacle=obstacle)))
+        surged = (context.cluster.pods[move.uid] for move in answer.moves if move.surge_only)
+        blocked = {pod.namespace for pod in surged if context.surge_obstacle(pod) is not None}
+        if not blocked:
+            return answer
+        namespaces |= blocked
+    return find(question)

@@ -10,8 +10,7 @@ Read `cycle.py` first: it sets the order of the steps.
 * `rechecking.py` confirms an old decision from the move's two nodes.
 * `surges.py` advances the surges that are under way.
 * `plan_requests.py` asks the planner for what single moves cannot do.
-* `objective_learning.py` learns what each service tolerates. `service_states.py` puts that and its state into the
-  report.
+* `objective_learning.py` learns what each service tolerates, and puts that and its state into the report.
 * `work_meter.py` measures the pods that may be in the middle of work.
 * `totals.py` gathers what the cycle adds to the daily totals.
 

@@ -8,20 +8,17 @@ import math
 import random
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
-from dataclasses import replace
 from functools import partial
 from typing import Final
 
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.rechecking import Recheck
 from descheduler.cycle.signals import CycleSignals
-from descheduler.cycle.state import (
-    CycleState,
-)
+from descheduler.cycle.state import CycleState
 from descheduler.cycle.surges import CycleSurges
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
 from descheduler.moves import evicting
-from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
+from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, await_reservation
 from policies.eviction.reservations import reserve_destination
 from policies.model.loading import LoadedPolicy
 from policies.values.evictions import EvictionRecord, Outcome, Refusal, Victim
@@ -46,35 +43,30 @@ class MoveStarter:
 
         `at` is when the cycle began (monotonic seconds). `patience` caps the seconds spent on retries.
         """
+        deps = self._deps
         with self._signals.turn():
             chosen = [outcome.victim for outcome in outcomes if outcome.victim]
             victims = self._signals.measure_victims(chosen, state, loaded)
 
-        options = self._eviction_options(victims, state, loaded, patience=patience)
-        eviction_deps = self._eviction_dependencies(state, loaded)
-        recheck = Recheck(self._deps, self._signals, state, loaded, victims, at=at)
-
-        # The re-check may read signals while the planner's thread does, so each call waits for its turn at the reader.
-        revalidate = self._signals.turn()(recheck)
-        # Reading all signals again can be slow. That time must not count against the decision that it has renewed.
-        options = replace(options, extra_time=lambda: recheck.first_renewal_took)
-        return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
-
-    def _eviction_options(
-        self, victims: Sequence[Victim], state: CycleState, loaded: LoadedPolicy, *, patience: float
-    ) -> EvictionOptions:
-        deps = self._deps
-        waiter = ReservationWaiter(api=deps.api, namespace=deps.own_namespace, clock=deps.clock, pause=deps.pause)
-        return EvictionOptions(
+        recheck = Recheck(deps, self._signals, state, loaded, victims, at=at)
+        options = EvictionOptions(
             observing=state.observing,
             evictor=RecordingEvictor(deps.api) if state.observing else self._api_evictor(victims, state, loaded),
             retry_for=min(state.policy.eviction.retry_for, patience),
             good_for=state.policy.signals.stale_after,
+            # Reading all signals again can be slow. That time must not count against the decision that it has renewed.
+            extra_time=lambda: recheck.first_renewal_took,
             draft=partial(self._draft_record, state=state, loaded=loaded),
-            announce=waiter.wait,
+            announce=partial(
+                await_reservation, api=deps.api, namespace=deps.own_namespace, clock=deps.clock, pause=deps.pause
+            ),
             confirm=partial(deps.controls.confirm, policy=state.policy),
             surge_runner=self._surges.surge_runner,
         )
+        eviction_deps = self._eviction_dependencies(state, loaded)
+        # The re-check may read signals while the planner's thread does, so each call waits for its turn at the reader.
+        revalidate = self._signals.turn()(recheck)
+        return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
 
     def _api_evictor(self, victims: Sequence[Victim], state: CycleState, loaded: LoadedPolicy) -> ApiEvictor:
         """Return an evictor that asks, right before each call, whether it may still evict.

@@ -25,12 +25,11 @@ from descheduler.cycle.choosing import Choice, MoveChooser
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentController
 from descheduler.cycle.gates import lift_forgotten_gates
-from descheduler.cycle.objective_learning import ToleranceLearner
+from descheduler.cycle.objective_learning import ServiceStates, ToleranceLearner
 from descheduler.cycle.objective_pacing import ObjectiveSearchPace
 from descheduler.cycle.past_moves import record_benefits, record_landings
 from descheduler.cycle.plan_requests import PlanRequester
 from descheduler.cycle.scored_nodes import ScoredNodes
-from descheduler.cycle.service_states import ServiceStates
 from descheduler.cycle.shared_signals import SharedSignals
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import (

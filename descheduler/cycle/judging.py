@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import islice
+from itertools import compress, islice
 from typing import Final
 
-from descheduler.cycle.gains import node_use
 from descheduler.cycle.state import CycleState, Landed, only_pods, settling_time, slack_after_moves, traced_pods
+from policies.buoyancy.contention import without_departed
 from policies.buoyancy.departed_load import has_left
 from policies.eviction import benefit
 from policies.eviction.cpu_outcome import AfterMove, corrected_moves, judge_outcome
@@ -24,23 +24,15 @@ _MOST_SIBLINGS: Final = 5
 type _OpenReader = Callable[[Inventory], SignalReader]
 
 
-def judge(
-    state: CycleState,
-    open_reader: _OpenReader,
-    *,
-    share: Callable[[Mapping[str, benefit.MeasuredUse]], object],
-) -> Landed:
-    """Return each move whose next sample was due, with its updated `Verification`.
-
-    `share` is called with the use of the replacements.
-    """
+def judge(state: CycleState, open_reader: _OpenReader) -> tuple[Landed, Mapping[str, benefit.MeasuredUse]]:
+    """Return each move whose next sample was due with its updated `Verification`, and the use of the replacements."""
     cluster = replace(state.cluster, now=state.record_list.now)  # the time that records carry
     policy = state.policy
     moves = benefit.unjudged(state.record_list.records, now=cluster.now, settled_after=settling_time(policy))
     # A pod can outlast its grace period.
     moves = tuple(move for move in moves if move.verification.landing is not Landing.MOVED or has_left(move, cluster))
     if not any(benefit.is_due(record, cluster.now) for record in moves):
-        return ()
+        return (), {}
     uids = (move.verification.replacement_uid for move in moves if move.verification.landing is Landing.MOVED)
     pods = [cluster.pods[uid] for uid in uids if uid is not None and uid in cluster.pods]
     reader = open_reader(only_pods(pods, state.cluster))
@@ -49,14 +41,13 @@ def judge(
         for name, signal in policy.signals.resources.items()
         if signal.additive and policy.signals.measure_pods(name)
     }
-    share(use)
     if state.analysis is not None and CPU in use:
         moves = _with_cpu_outcomes(moves, state, state.analysis, open_reader)
     slack = slack_after_moves(state)
     judged = benefit.judge_moves(
         [benefit.with_newest_slack(move, slack) for move in moves], use, cluster=cluster, policy=policy
     )
-    return tuple((record, replace(record.verification, benefit=found)) for record, found in judged)
+    return tuple((record, replace(record.verification, benefit=found)) for record, found in judged), use
 
 
 def _measured_use(state: CycleState, resource: str, reader: SignalReader, pods: Sequence[Pod]) -> benefit.MeasuredUse:
@@ -67,6 +58,16 @@ def _measured_use(state: CycleState, resource: str, reader: SignalReader, pods: 
         nodes=node_use(state.analysis, resource),
         pods={pod.uid: scores[str(pod)] for pod in pods if str(pod) in scores},
     )
+
+
+def node_use(seen: SignalAnalysis, resource: str) -> dict[str, float]:
+    """Return the newest score, without pressure, of each node that is measured."""
+    # Corrected for evictions only: other departures are read just for the nodes that may give a pod.
+    saturation = without_departed(seen.saturation, seen.evictions.departures, signals=seen.policy.signals)
+    layer = saturation.resources.index(resource)
+    usable = saturation.whole[layer, :, -1] & saturation.verified[layer]
+    used = saturation.scores[layer, :, -1] - saturation.pressure[layer, :, -1]
+    return dict(compress(zip(saturation.nodes, used.tolist(), strict=True), usable.tolist()))
 
 
 def _with_cpu_outcomes(

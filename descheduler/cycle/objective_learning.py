@@ -1,4 +1,4 @@
-"""Learns how much load each service tolerates, and begins with what the report has stored."""
+"""Learns how much load each service tolerates, and keeps what the report says about services current."""
 
 import logging
 from collections import deque
@@ -8,13 +8,17 @@ from typing import Final
 
 from descheduler.cycle.state import CycleState
 from descheduler.reporting.reporter import Reporter
+from policies.explain.present_states import find_open_misses, with_present_states
+from policies.explain.situation import OpenMiss
+from policies.rules.analysis import SignalAnalysis
 from policies.rules.objectives.first_misses import with_first_misses
 from policies.rules.objectives.learning import learn
 from policies.rules.objectives.looks import is_look_due, look_interval
 from policies.rules.objectives.replicas import cpu_use
 from policies.values.resources import CPU
-from policies.values.tolerances import NO_TOLERANCES
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from sources.kube.api import ApiError
+from sources.kube.report.objective_limits import encode_tolerances
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
 _LOOKS_COMPARED: Final = 2  # a latency is an average of rates, and so reaches two windows back
@@ -70,3 +74,31 @@ class ToleranceLearner:
             self._earlier_use.clear()
             if stored.at >= use_since:
                 self._earlier_use.append(use)
+
+
+class ServiceStates:
+    """The services as the report shows them. `annotation` is None while the stored one must stay as it is.
+
+    Every replica of the extender decodes a new annotation. So it changes only with a state, or with what was learned.
+    """
+
+    def __init__(self) -> None:
+        self.annotation: str | None = None
+        self.shown = NO_TOLERANCES
+        self.misses: Mapping[str, OpenMiss] = {}
+
+    def update(self, seen: SignalAnalysis | None, *, use: Mapping[str, float] | None) -> None:
+        """Note a cycle's states. `use` is stored with them, and is None if the report has not been read yet."""
+        if seen is None or not seen.policy.learns_tolerances:
+            self.shown = NO_TOLERANCES
+            self.misses = {}
+            return
+        present = with_present_states(seen)
+        self.misses = find_open_misses(seen, before=self.misses)
+        if use is not None and (self.annotation is None or _without_figures(present) != _without_figures(self.shown)):
+            self.annotation = encode_tolerances(present, use)
+        self.shown = present
+
+
+def _without_figures(known: Tolerances) -> Tolerances:
+    return replace(known, services={name: replace(service, worst="") for name, service in known.services.items()})

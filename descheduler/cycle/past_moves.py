@@ -8,11 +8,7 @@ from functools import partial
 
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.judging import judge
-from descheduler.cycle.state import (
-    CycleState,
-    Landed,
-    measure_landed,
-)
+from descheduler.cycle.state import CycleState, Landed, measure_landed
 from descheduler.records import verifying
 from descheduler.records.store import deletable_records
 from policies.eviction.checks.failed_starts import LandingTimes
@@ -29,7 +25,7 @@ def record_landings(deps: CycleDependencies, state: CycleState, *, expires_by: f
     verified = verifying.verify(state.record_list.records, state.cluster, LandingTimes.of(state.policy))
     news = (*verified, *measure_landed(state))
     written = [(record, verification) for record, verification in news if deps.record_store.land(record, verification)]
-    state = state.with_records(tuple(replace(record, verification=verification) for record, verification in written))
+    state = state.with_verifications(written)
 
     # A record that was just written has a new resourceVersion, so deleting the version that we hold would fail.
     changed_names = {record.name for record, _ in written}
@@ -52,15 +48,9 @@ def record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPo
     if not (state.record_list.records and deps.leads()):
         return state, ()
     # Judging a move measures what its replacement uses. The state keeps that, so that it is not queried twice.
-    replacement_use = dict(state.replacements)
-    news = judge(state, partial(deps.signals, loaded), share=replacement_use.update)
-    state = replace(state, replacements=replacement_use)
-
+    news, use = judge(state, partial(deps.signals, loaded))
+    state = replace(state, replacements={**state.replacements, **use})
     written = tuple(
         (record, verification) for record, verification in news if deps.record_store.write_benefit(record, verification)
     )
-    if written:
-        state = state.with_records(
-            tuple(replace(record, verification=verification) for record, verification in written)
-        )
-    return state, written
+    return state.with_verifications(written), written

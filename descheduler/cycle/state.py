@@ -261,7 +261,8 @@ class CycleState:
         }
         return replace(self, history=replace(self.history, resources=resources)) if past else self
 
-    def with_records(self, changed: tuple[EvictionRecord, ...]) -> CycleState:
+    def with_verifications(self, written: Iterable[tuple[EvictionRecord, Verification]]) -> CycleState:
+        changed = [replace(record, verification=verification) for record, verification in written]
         return replace(self, record_list=replace(self.record_list, records=self.record_list.records.updated(changed)))
 
 

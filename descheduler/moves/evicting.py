@@ -10,7 +10,7 @@ import random
 import threading
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import Final, Protocol
 
 from descheduler.evictor import AnswerKind, EvictionAnswer, Evictor
@@ -47,6 +47,8 @@ _LOG: Final = logging.getLogger("descheduler.acting")
 _RESERVING_LOG: Final = logging.getLogger("descheduler.reserving")
 _ACKNOWLEDGED_WITHIN: Final = 2.0  # seconds; as long as a replica takes to retry a failed write of its Lease
 _POLL_SECONDS: Final = 0.1
+_LONGEST_PAUSE: Final = 30.0  # seconds between retries
+_JITTER: Final = 0.5
 
 LEASE: Final = "lease"
 """This descheduler is no longer the leader.
@@ -72,23 +74,11 @@ What to do: Wait.
 _SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class RetryBackoff:
-    """Exponential backoff in seconds, from `first` up to `longest`, plus a random fraction of up to `jitter`.
-
-    Jitter only lengthens a pause, so the server's Retry-After is always honoured.
-    """
-
-    first: float = 1.0
-    factor: float = 2.0
-    longest: float = 30.0
-    jitter: float = 0.5
-
-    def after(self, failures: int, *, retry_after: float | None, rng: random.Random) -> float:
-        """Return the delay after `failures` failures (1 or more). It is never shorter than `retry_after`."""
-        # The exponent is capped: 2.0**1100 would overflow long after the pause stopped growing.
-        grown = min(self.longest, self.first * self.factor ** min(failures - 1, 64))
-        return max(grown, retry_after or 0.0) * (1.0 + self.jitter * rng.random())
+def retry_pause(failures: int, *, retry_after: float | None, rng: random.Random) -> float:
+    """Return the seconds to wait after one or more failures. Jitter only lengthens them, so Retry-After is honoured."""
+    # The exponent is capped: 2.0**1100 would overflow long after the pause stopped growing.
+    doubled = min(_LONGEST_PAUSE, 2.0 ** min(failures - 1, 64))
+    return max(doubled, retry_after or 0.0) * (1.0 + _JITTER * rng.random())
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -154,7 +144,6 @@ class EvictionDependencies:
     pause: Callable[[float], bool]
     clock: Clock
     rng: random.Random
-    pauses: RetryBackoff = field(default_factory=RetryBackoff)
     lock: Callable[[], AbstractContextManager[Refusal | None]] = nullcontext
 
 
@@ -226,7 +215,7 @@ class _PendingEviction:
     def _schedule_retry(self, answer: EvictionAnswer, *, since: float) -> EvictionAnswer | None:
         """Schedule a retry, or return a GIVEN_UP answer if it would come after `retry_for`."""
         self._failures += 1
-        pause = self._deps.pauses.after(self._failures, retry_after=answer.retry_after, rng=self._deps.rng)
+        pause = retry_pause(self._failures, retry_after=answer.retry_after, rng=self._deps.rng)
         now = self._deps.clock.monotonic()
         if now - since + pause > self._options.retry_for:
             text = f"{self._failures} attempts in {now - since:.0f} s; last response: {answer}"
@@ -407,21 +396,16 @@ class EvictionGate:
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._plan = ""
+        self.plan = ""  # the name of the running plan, if there is one
         self._wanted = False  # true while a cycle is waiting
         self.running: tuple[Plan, PlanPurpose] | None = None  # set once the plan is validated, and no longer changes
         self._ending = "", ""  # a plan's name, and why it must end
 
     @property
-    def plan(self) -> str:
-        """The name of the running plan; empty if there is none."""
-        return self._plan
-
-    @property
     def ending(self) -> str:
         """Why the running plan must make way; empty if it need not."""
         plan, why = self._ending
-        return why if plan == self._plan else ""
+        return why if plan == self.plan else ""
 
     @contextmanager
     def single(self, *, wait: Callable[[], bool] = lambda: False) -> Iterator[Refusal | None]:
@@ -437,7 +421,7 @@ class EvictionGate:
                     break
         finally:
             self._wanted = False
-        name = f"the plan {self._plan}" if self._plan else "another cycle"
+        name = f"the plan {self.plan}" if self.plan else "another cycle"
         text = f"{name} is running; single evictions wait until it ends"
         yield from self._holding(None if held else Refusal(PLAN_ACTIVE, text, Scope.CLUSTER))
 
@@ -459,16 +443,16 @@ class EvictionGate:
         if not self._lock.acquire(blocking=False):
             return False
         running = self.running
-        if self._plan and (running is None or running[0].hold == "all" or self.ending):
+        if self.plan and (running is None or running[0].hold == "all" or self.ending):
             self._lock.release()
             return False
         return True
 
     def enter(self, plan: str) -> bool:
         """Make a plan the running one. Return False while another runs, or a cycle is claiming or waiting to."""
-        if self._wanted or self._plan or not self._lock.acquire(blocking=False):
+        if self._wanted or self.plan or not self._lock.acquire(blocking=False):
             return False
-        self._plan = plan
+        self.plan = plan
         self._lock.release()
         return True
 
@@ -478,35 +462,26 @@ class EvictionGate:
 
     def leave(self) -> None:
         """Give up the running plan's claims."""
-        self._plan = ""
+        self.plan = ""
         self.running = None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ReservationWaiter:
-    """Waits until the extender's replicas know a reservation, so that the replacement cannot get there first.
+def await_reservation(
+    record: EvictionRecord, *, api: KubeApi, namespace: str, clock: Clock, pause: Callable[[float], bool]
+) -> bool:
+    """Wait briefly until every live replica knows a record's reservation, so that the replacement is not there first.
 
-    It polls their Leases in `namespace`. `pause` sleeps, and returns True if the process is stopping.
+    Return whether it had to wait. A missing acknowledgement does not stop the move here: the extender keeps any pod off
+    overloaded nodes.
     """
-
-    api: KubeApi
-    namespace: str
-    clock: Clock
-    pause: Callable[[float], bool]
-
-    def wait(self, record: EvictionRecord) -> bool:
-        """Wait briefly until every live replica has acknowledged a record's reservation. Return whether it had to wait.
-
-        A missing acknowledgement does not stop the move here: the extender keeps any pod off overloaded nodes.
-        """
-        if record.reserved_for is None:
-            return False
-        ends = self.clock.monotonic() + _ACKNOWLEDGED_WITHIN
-        waited = False
-        while behind := replicas_without_reservation(self.api, self.namespace, record.name, now=self.clock.now()):
-            waited = True
-            if self.clock.monotonic() >= ends or self.pause(_POLL_SECONDS):
-                text = "%s has not acknowledged the reservation of %s; the replacement of %s/%s may land elsewhere"
-                _RESERVING_LOG.warning(text, behind[0], record.destination, record.namespace, record.pod)
-                break
-        return waited
+    if record.reserved_for is None:
+        return False
+    ends = clock.monotonic() + _ACKNOWLEDGED_WITHIN
+    waited = False
+    while behind := replicas_without_reservation(api, namespace, record.name, now=clock.now()):
+        waited = True
+        if clock.monotonic() >= ends or pause(_POLL_SECONDS):
+            text = "%s has not acknowledged the reservation of %s; the replacement of %s/%s may land elsewhere"
+            _RESERVING_LOG.warning(text, behind[0], record.destination, record.namespace, record.pod)
+            break
+    return waited

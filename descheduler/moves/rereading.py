@@ -153,7 +153,7 @@ class ControlsReader:
 
 
 class ClusterSource(Protocol):
-    """Provides cluster snapshots, from a watch in the loop or from list requests in a single run."""
+    """Provides cluster snapshots, from a watch or from list requests. A read that fails raises `ApiError`."""
 
     def snapshot(self) -> Cluster:
         """Return a cluster snapshot. Its `unreadable` lists the object kinds that could not be read."""
@@ -166,22 +166,14 @@ class ClusterSource(Protocol):
 
 @dataclass(slots=True)
 class WatchedClusters:
-    """Cluster snapshots from a watch. They may lag, so objects are reread before an eviction."""
+    """Cluster snapshots from a watch. That can stall for a minute, so objects are reread before an eviction."""
 
     watch: ClusterWatch
 
     def snapshot(self) -> Cluster:
-        """Return the cluster as last seen."""
         return self.watch.snapshot()
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster after rereading the objects that this eviction depends on.
-
-        They are reread because a watch can stall for a minute.
-
-        Raises:
-            ApiError: one of the objects could not be read.
-        """
         return self.watch.refreshed(_target(victim))
 
 
@@ -208,11 +200,7 @@ class ListedClusters:
     )
 
     def snapshot(self) -> Cluster:
-        """List the cluster. A later call is in no hurry, so it lists the pods again only if they fit on one page.
-
-        Raises:
-            ApiError: the cluster cannot be read at all.
-        """
+        """List the cluster. A later call is in no hurry, so it lists the pods again only if they fit on one page."""
         self._listed_at = None
         return self._caught_up(listing.PODS.page) or self._list()
 
@@ -245,9 +233,6 @@ class ListedClusters:
 
         A result of this method is reused for a few seconds. Results of `snapshot` are never reused. Where
         listing takes those seconds itself, it serves for as long again, with the objects of each eviction read anew.
-
-        Raises:
-            ApiError: the cluster cannot be read at all.
         """
         began = self.clock.monotonic()
         if self._last is not None:

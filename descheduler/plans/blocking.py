@@ -13,7 +13,7 @@ from typing import Final
 
 from descheduler.plans import end_reasons
 from descheduler.plans.execution import installation
-from descheduler.plans.execution.guard import AbortWatcher, BlockingSolveStop, PlanGuard
+from descheduler.plans.execution.guard import PlanGuard, SolveStop
 from descheduler.plans.outcome import ExecutionResult, StopReason, aborted
 from descheduler.plans.plan_run import PlanRun
 from descheduler.plans.problem.by_purpose import ComputedPlan
@@ -74,7 +74,7 @@ class BlockingRun(PlanRun):
     def _solve_during_pause(self, empty_plan: Plan, guard: PlanGuard) -> ComputedPlan | PlanningResult:
         self.deps.pause(_LANDS_WITHIN)
         seconds = empty_plan.block_for - _LANDS_WITHIN - _IN_FORCE_WITHIN
-        stop = BlockingSolveStop(self.request_solver.queue, AbortWatcher(guard))
+        stop = SolveStop(guard, cancelled=self.request_solver.queue)
         return self.request_solver.first_plan(empty_plan, within=seconds, stop=stop)
 
     def _fill_and_execute(self, empty_plan: Plan, plan: Plan, computed: ComputedPlan) -> PlanningResult:

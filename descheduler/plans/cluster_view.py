@@ -31,7 +31,6 @@ from sources.runtime import Clock
 VIEW_RESYNC_SECONDS: Final = 5.0
 _OWNERS: Final = tuple(kind.resource for kind in WATCHED)
 _INTERMEDIATE_OWNERS: Final = {kind.name: kind.resource for kind in WATCHED if kind.delegate}
-_NOTHING_SKIPPED: Final[dict[str, Any]] = {}
 
 # Without a watch, a waiting plan polls by listing: at most once a second and at most a fifth of the time.
 _LIST_EVERY: Final = 1.0
@@ -162,9 +161,7 @@ class IncrementalPlanView:
                 maker = stores[kind].get(key) or self._watch.get(kind, key)
                 if maker is not None:
                     stores[kind][key] = maker
-        return assemble_cluster(
-            stores, now=self._watch.server_time.now(), unreadable=unreadable, skipped=_NOTHING_SKIPPED
-        )
+        return assemble_cluster(stores, now=self._watch.server_time.now(), unreadable=unreadable, skipped={})
 
 
 def _ownership(controller: PodController | None) -> object:
@@ -185,7 +182,6 @@ class WatchingClusterReader(WatchedClusters):
 
     @contextmanager
     def following(self, plan: Plan) -> Iterator[ReadCluster]:
-        """Maintain an incremental view of the objects that concern a plan."""
         followed = self._followed = IncrementalPlanView(self.watch, plan, self.clock)
         try:
             yield followed
@@ -193,17 +189,12 @@ class WatchingClusterReader(WatchedClusters):
             self._followed = None
 
     def heard(self, change: ObjectChange) -> None:
-        """Pass a watch event to the view of the followed plan."""
         followed = self._followed
         if followed is not None:
             followed.heard(change)
 
     def consistent(self) -> Cluster:
-        """List the whole cluster. Of many pods, only the changes that the watch has not seen yet are read.
-
-        Raises:
-            ApiError: nothing at all can be read.
-        """
+        """List the whole cluster. Of many pods, only the changes that the watch has not seen yet are read."""
         if len(self.watch.values(cluster.PODS)) >= LONG_LIST:
             kinds = (kind for kind in listing.DESCHEDULER_KINDS if kind is not listing.PODS)
             others = listing.list_kinds(self.api, kinds, server_time=self.watch.server_time)
@@ -229,11 +220,7 @@ class ListingClusterReader:
     )
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
-        """Return the cached list or a new one. If listing fails, pods and nodes are marked unreadable.
-
-        Raises:
-            ApiError: nothing has ever been read.
-        """
+        """Return the cached list or a new one. If listing fails, return the last, with pods and nodes unreadable."""
         good_for = max(_LIST_EVERY, self._took / _LISTS_FOR)
         if self._last is not None and self._last[0] >= since and self.clock.monotonic() - self._last[0] < good_for:
             return self._last[1]
@@ -247,26 +234,15 @@ class ListingClusterReader:
 
     @contextmanager
     def following(self, plan: Plan) -> Iterator[ReadCluster]:  # noqa: ARG002  # a list covers the whole cluster
-        """Yield a function that returns the whole cluster, since a list is not limited to the plan's objects."""
         yield self.snapshot
 
     def heard(self, change: ObjectChange) -> None:
         """Ignore the watch event, because this reader does not use a watch."""
 
     def fresh(self, _victim: Victim) -> Cluster:
-        """List the cluster again for each eviction.
-
-        Raises:
-            ApiError: nothing at all can be read.
-        """
         return self.consistent()
 
     def consistent(self) -> Cluster:
-        """List the whole cluster.
-
-        Raises:
-            ApiError: nothing at all can be read.
-        """
         began = self.clock.monotonic()
         cluster = listing.list_cluster(self.api, kinds=self._kinds, server_time=api.ServerTime(self.clock))
         self._took = self.clock.monotonic() - began
@@ -274,7 +250,6 @@ class ListingClusterReader:
         return cluster
 
     def now(self) -> float:
-        """Return the API server's time, as far as it is known."""
         if self._last is None:
             return self.clock.now()
         return self._last[1].now + self.clock.monotonic() - self._last[0]
@@ -291,19 +266,14 @@ class ScalableOwnersReader:
     reader: ClusterReader
     scales: ScaleReader
     policy: Callable[[], Policy]
-    enrolment: EnrolmentReader | None = None
+    enrolment: EnrolmentReader
     _planned: frozenset[WorkloadRef] | None = field(default=None, init=False)
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
-        """Return the cluster as last seen."""
         return self.scales.add_to(self._enrolled(self.reader.snapshot(since=since)), self.policy())
 
     @contextmanager
     def following(self, plan: Plan) -> Iterator[ReadCluster]:
-        """Yield a function that reads the plan's part of the cluster.
-
-        The function returns the same object until something changes.
-        """
         planned = frozenset(entry.controller for entry in plan.entries if entry.controller is not None)
         last: tuple[Cluster, Cluster] | None = None
 
@@ -323,23 +293,13 @@ class ScalableOwnersReader:
                 self._planned = None
 
     def heard(self, change: ObjectChange) -> None:
-        """Pass a watch event to the wrapped reader."""
         self.reader.heard(change)
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster after rereading the objects that this eviction depends on, except the Enrolment.
-
-        Raises:
-            ApiError: one of the objects could not be read.
-        """
+        """Reread the objects that this eviction depends on, except the Enrolment."""
         return self._current(self.reader.fresh(victim), controller_refs(victim.candidate.pod))
 
     def consistent(self) -> Cluster:
-        """List the whole cluster.
-
-        Raises:
-            ApiError: nothing at all can be read.
-        """
         return self._current(self._enrolled(self.reader.consistent()), ())
 
     def now(self) -> float:
@@ -353,4 +313,4 @@ class ScalableOwnersReader:
         return self.scales.add_to(cluster, policy, only={*owners, *(planned or ())}, fresh=True)
 
     def _enrolled(self, cluster: Cluster) -> Cluster:
-        return cluster if self.enrolment is None else self.enrolment.add_to(cluster, self.policy())
+        return self.enrolment.add_to(cluster, self.policy())

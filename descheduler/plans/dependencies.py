@@ -96,7 +96,7 @@ class PlanMetrics:
 
 
 class ClusterReader(ClusterSource, Protocol):
-    """Cached and consistent reads of the cluster for plans. A read that fails raises `ApiError`."""
+    """Cached and consistent reads of the cluster for plans."""
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
         """Return the cached cluster. It is fresh enough for planning and waiting, but not for evicting.

@@ -67,11 +67,6 @@ class PlanEnd:
     reason: str = ""
     overtaken: bool = False
 
-    @property
-    def by_hand(self) -> bool:
-        """Whether an operator requested the abort."""
-        return self.word == ABORT_REQUESTED
-
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ExecutionResult:

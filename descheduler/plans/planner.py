@@ -312,7 +312,9 @@ class Planner:
             self.memory.learn(result.computed, again=_may_solve_again(result.computed, result.outcome))
         if result.plan is None:
             self.deps.metrics.skipped.labels(result.outcome).inc()
-        _log_result(result)
+        has_news = result.plan is not None or result.verdict is not None
+        detail = f": {result.detail}" if result.detail else ""
+        _LOG.log(logging.INFO if has_news else logging.DEBUG, "plan attempt: %s%s", result.outcome, detail)
         if not (request.purpose.background or request.observed or request.relief):
             self.no_plan.report(result, request)
 
@@ -340,10 +342,3 @@ def _may_solve_again(computed: ComputedPlan, outcome: str) -> bool:
     # A plan that was found may not have been carried out, and is then worth another try. An observed plan changes
     # nothing in the cluster, so it would be found again forever.
     return computed.plan is not None and outcome not in {OBSERVED, SAME_STATE}
-
-
-def _log_result(result: PlanningResult) -> None:
-    has_news = result.plan is not None or result.verdict is not None
-    level = logging.INFO if has_news else logging.DEBUG
-    detail = f": {result.detail}" if result.detail else ""
-    _LOG.log(level, "plan attempt: %s%s", result.outcome, detail)

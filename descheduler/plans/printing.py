@@ -3,7 +3,7 @@
 import json
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import Any, Final
 
 from rich.console import Console
@@ -103,7 +103,7 @@ def as_json(
         "proof": solution.proof if solution else None,
         "solver": solution.solver if solution else None,
         "seconds": round(computed.seconds, 3),
-        "vector": [_row(row) for row in rows(built, solution)] if built and solution else [],
+        "vector": [asdict(row) | {"gap": row.gap} for row in rows(built, solution)] if built and solution else [],
         "timings": dict(solution.timings) if solution else {},
         "counts": dict(solution.counts) if solution else {},
         "troubles": list(solution.troubles) if solution else [],
@@ -162,17 +162,6 @@ def _entry(entry: PlanEntry) -> dict[str, Any]:
         "priority": entry.priority,
         "reason": entry.reason,
     } | ({"tie": entry.tie} if entry.tie else {})
-
-
-def _row(row: ObjectiveRow) -> dict[str, Any]:
-    return {
-        "name": row.name,
-        "meaning": row.meaning,
-        "plan": row.plan,
-        "nothing": row.nothing,
-        "bound": row.bound,
-        "gap": row.gap,
-    }
 
 
 def _point(point: PricePoint) -> dict[str, Any]:

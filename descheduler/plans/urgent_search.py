@@ -7,7 +7,7 @@ evicted a pod.
 
 from dataclasses import dataclass, field, replace
 
-from descheduler.plans.execution.guard import AbortWatcher, PlanGuard, RepairStop
+from descheduler.plans.execution.guard import PlanGuard, SolveStop
 from descheduler.plans.requests import PlanRequest
 from descheduler.plans.solve.request_solver import PlanningResult, RequestSolver
 from descheduler.plans.solve.solve_order import first_turn, leaves_unreserved_pods
@@ -48,7 +48,7 @@ class RivalSearch:
             trial = replace(self.running, request=request, record_list=guard.deps.record_store.read())
         except RecordsUnreadable:
             return False
-        found = trial.first_plan(Plan(name="trial", trigger=request.trigger), stop=RepairStop(AbortWatcher(guard)))
+        found = trial.first_plan(Plan(name="trial", trigger=request.trigger), stop=SolveStop(guard))
         if isinstance(found, PlanningResult):
             return False
         trial.memory.learn(found, again=found.plan is not None)

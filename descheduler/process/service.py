@@ -43,7 +43,7 @@ from sources.signals.prober import Prober
 from sources.signals.probing import Targets
 
 if TYPE_CHECKING:
-    from descheduler.plans.service import PlanService, Task
+    from descheduler.plans.service import PlanService
     from descheduler.plans.solve.request_solver import PlanningResult
 
 _LOG: Final = logging.getLogger("descheduler.running")
@@ -138,7 +138,7 @@ class Process:
                 "install or upgrade the chart, which has the CRDs"
             )
         self.installed = False
-        self._wiring.do_without_crds()
+        self._wiring.installed = False
         plans = self._single_run_planner(loaded.policy)
         runner = self._build_runner(None, plans)
         try:
@@ -239,7 +239,8 @@ class Process:
     def _start_controllers(self, plans: PlanService) -> list[threading.Thread]:
         """Start the controllers that run beside the cycles. Return the threads that shutdown must wait for."""
         stop = self.setting.stop
-        threads = self._threads((*plans.tasks, ("handover", self.node_closer.run)), stop=stop)
+        tasks = (*plans.tasks, ("handover", self.node_closer.run))
+        threads = [self._thread(name, run, stop=stop) for name, run in tasks]
         if self.holds is not None:
             threads.append(self._thread("holds", self.holds.run, stop=stop))
             # This thread only reads, so shutdown need not wait for it.
@@ -269,11 +270,8 @@ class Process:
 
     def _renewing(self, plans: PlanService | None, *, until: threading.Event) -> list[threading.Thread]:
         """Return the threads that renew the Lease and the plan slot. The caller must start them."""
-        elector = self._thread("elector", self.elector.run, stop=until)
-        return [elector, *self._threads(plans.last_tasks if plans else (), stop=until)]
-
-    def _threads(self, tasks: Iterable[Task], *, stop: threading.Event) -> list[threading.Thread]:
-        return [self._thread(name, run, stop=stop) for name, run in tasks]
+        tasks = (("elector", self.elector.run), *(plans.last_tasks if plans else ()))
+        return [self._thread(name, run, stop=until) for name, run in tasks]
 
     def _thread(self, name: str, run: Callable[[threading.Event], None], *, stop: threading.Event) -> threading.Thread:
         """Return a thread that calls `run(stop)`, and calls it again after a crash."""

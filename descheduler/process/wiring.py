@@ -47,19 +47,10 @@ class Wiring:
         self._health = health
         self._metrics = metrics
         self._elector = elector
-        self._record_store = RecordStore(
-            setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock
-        )
-        self._installed = True
+        self.installed = True  # without Bayplan's CRDs, the controllers see no records and write nothing
         self._stops = StopTracker()  # a cycle notes here why nothing may move, and the other controllers obey
         self.gate = EvictionGate()  # lets single moves and the running plan take turns
         self.signals = SignalReaderCache(setting.open_signals)
-
-    def do_without_crds(self) -> None:
-        """From now on, build controllers that see no records and write nothing."""
-        setting = self._setting
-        self._installed = False
-        self._record_store = EmptyRecordStore(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
 
     def cycle_runner(
         self,
@@ -88,9 +79,9 @@ class Wiring:
             warm_up=0.0 if watch is None else _WARM_UP + setting.policy.current.policy.debounce,
             # What it writes.
             interval=lambda loaded: None if watch is None else setting.interval or loaded.policy.signals.step,
-            record_store=self._record_store,
+            record_store=self._record_store(writer=setting.holder),
             reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock, once=watch is None),
-            events=self._event_writer(watch, muted=not self._installed),
+            events=self._event_writer(watch),
             metrics=self._metrics,
             # How it works with the other controllers.
             gate=self.gate,
@@ -106,7 +97,7 @@ class Wiring:
             plans.planner.last_cycle = cycle.shared  # the planner reuses the signals that the cycle has read
         return CycleRunner(
             cycle=cycle,
-            record_store=self._record_store,
+            record_store=deps.record_store,
             elector=self._elector,
             policy=lambda: setting.policy.current,
             metrics=self._metrics,
@@ -128,7 +119,6 @@ class Wiring:
             if watch is None
             else cluster_view.WatchingClusterReader(watch, setting.api, setting.clock)
         )
-        record_store_class = RecordStore if self._installed else EmptyRecordStore
         deps = dependencies.PlanDependencies(
             api=setting.api,
             namespace=setting.namespace,
@@ -148,10 +138,8 @@ class Wiring:
                 clock=setting.clock,
                 prefix=lambda: heartbeat_prefix(setting.policy.current.policy),
             ),
-            record_store=record_store_class(
-                setting.api, namespace=setting.namespace, writer=f"{setting.holder}/plan", clock=setting.clock
-            ),
-            events=self._event_writer(watch, muted=not self._installed),
+            record_store=self._record_store(writer=f"{setting.holder}/plan"),
+            events=self._event_writer(watch),
             reporter=Reporter(setting.api, namespace=setting.namespace),
             metrics=dependencies.PlanMetrics(self._metrics.registry),
             gate=self.gate,
@@ -217,6 +205,11 @@ class Wiring:
         )
         return DrainController(deps)
 
+    def _record_store(self, *, writer: str) -> RecordStore:
+        setting = self._setting
+        store_class = RecordStore if self.installed else EmptyRecordStore
+        return store_class(setting.api, namespace=setting.namespace, writer=writer, clock=setting.clock)
+
     def _controls_reader(self) -> ControlsReader:
         setting = self._setting
         return ControlsReader(
@@ -227,9 +220,9 @@ class Wiring:
             stops=self._stops,
         )
 
-    def _event_writer(self, watch: ClusterWatch | None, *, muted: bool = False) -> EventWriter:
+    def _event_writer(self, watch: ClusterWatch | None) -> EventWriter:
         setting = self._setting
-        writer_class = MutedEventWriter if muted else EventWriter
+        writer_class = EventWriter if self.installed else MutedEventWriter
         return writer_class(
             setting.api,
             instance=setting.holder,

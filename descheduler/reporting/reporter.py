@@ -66,7 +66,10 @@ type _Edit = Callable[[dict[str, Any]], dict[str, Any]]
 
 
 class Reporter:
-    """Writes the report of one namespace. A single run (`once`) also leaves what it asked of Prometheus."""
+    """Reads and writes the report of one namespace. A single run (`once`) also leaves what it asked of Prometheus.
+
+    A write that fails is logged, and returns False. `read_sightings` and `read_tolerances` raise `ApiError` instead.
+    """
 
     def __init__(self, api: KubeApi, *, namespace: str, clock: Clock | None = None, once: bool = False) -> None:
         self._asked_before = METER.total if once else None
@@ -78,19 +81,11 @@ class Reporter:
         self.daily: Totals | None = None  # as last stored
 
     def read_sightings(self) -> Sightings:
-        """Return since when the last run, of any process, had seen pods misplaced.
-
-        Raises:
-            ApiError: the report cannot be read.
-        """
+        """Return since when the last run, of any process, had seen pods misplaced."""
         return decode_sightings(self._read())
 
     def read_tolerances(self) -> tuple[Tolerances, Mapping[str, float]]:
-        """Return what the last run, of any process, knew about services, and the nodes' CPU use if it stored that.
-
-        Raises:
-            ApiError: the report cannot be read.
-        """
+        """Return what the last run, of any process, knew about services, and the nodes' CPU use if it stored that."""
         report = self._read()
         return decode_tolerances(report), decode_last_use(report)
 
@@ -135,7 +130,7 @@ class Reporter:
         annotations: Mapping[str, str] | None = None,
         count: Count | None = None,
     ) -> bool:
-        """Replace the last run and update the totals. Return False if the write failed, which is not fatal.
+        """Replace the last run and update the totals.
 
         Unless `consolidating` is set, what an earlier policy found about consolidation is removed. `sightings` comes
         from `encode_sightings`, and `tolerances` from `encode_tolerances`; None keeps the stored ones.
@@ -153,11 +148,11 @@ class Reporter:
         return self._change(change, notes, counted=partial(with_totals, count=count, now=result.at) if count else dict)
 
     def write_status(self, new: Status) -> bool:
-        """Update only the state, when there is no run to report. Return False if the write failed."""
+        """Update only the state, when there is no run to report."""
         return self._change(lambda status: status | encode_state(new, status, at=self._clock.now()))
 
     def write_plan(self, plan: Plan, *, outcome: str, keep_no_plan: bool = False) -> bool:
-        """Replace the report's last plan and update the totals. Return False if the write failed (not fatal)."""
+        """Replace the report's last plan and update the totals."""
         key = f"plans/{plan.trigger}/{outcome}"
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
@@ -169,21 +164,21 @@ class Reporter:
         return self._change(change, counted=_adding(partial(count_plan, plan), now=plan.finished_at or plan.started_at))
 
     def write_no_plan(self, why: str, *, trigger: str, at: float) -> bool:
-        """Set `noPlan` to the reason why pending pods have no plan; False if the write failed."""
+        """Set `noPlan` to the reason why pending pods have no plan."""
         seen = {"at": rfc3339(at), "trigger": trigger, "reason": why[:_LONGEST_TEXT]}
         return self._change(lambda status: status | {"noPlan": seen})
 
     def withdraw_no_plan(self) -> bool:
-        """Remove `noPlan` once no pod is pending; False if the write failed."""
+        """Remove `noPlan` once no pod is pending."""
         return self._change(_without_no_plan)
 
     def write_consolidation(self, report: ConsolidationReport) -> bool:
-        """Replace what is reported about consolidation; False if the write failed."""
+        """Replace what is reported about consolidation."""
         counted = _adding(partial(count_removable, report), now=report.at)
         return self._change(lambda status: status | {_CONSOLIDATION: encode_consolidation(report)}, counted=counted)
 
     def write_closed(self, nodes: Sequence[ClosedNode]) -> bool:
-        """Replace only the list of closed nodes, if consolidation is reported; False if the write failed."""
+        """Replace only the list of closed nodes, if consolidation is reported."""
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
             known = status.get(_CONSOLIDATION)

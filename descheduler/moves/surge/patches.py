@@ -3,6 +3,7 @@
 This module makes no decisions.
 
 Both are conditional on the pod's UID and resourceVersion, so one that arrives late changes nothing.
+A request that fails raises `ApiError`. A patch that got no response may have been applied all the same.
 
 Other controllers see a detached pod as follows. This is read from their source code, and has not been run.
 `policies/values/gateways.py` has the gateways, which need care.
@@ -41,11 +42,7 @@ ATTEMPTS: Final = 3  # after conflicts: a kubelet writes a pod's status now and 
 
 
 def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
-    """Read a pod from the API. Return None if it is gone or another pod now has its name.
-
-    Raises:
-        ApiError: it could not be read.
-    """
+    """Read a pod from the API. Return None if it is gone or another pod now has its name."""
     try:
         raw = api.request("GET", pod_path(pod), timeout=READ_SECONDS).body
     except NotFound:
@@ -63,21 +60,13 @@ def is_attached(raw: RawPod) -> bool:
 
 
 def list_detached(api: KubeApi) -> list[Pod]:
-    """Return the cluster's detached pods.
-
-    Raises:
-        ApiError: they could not be listed.
-    """
+    """Return the cluster's detached pods."""
     lists = (listing.list_kind(api, listing.PODS, select={"labelSelector": label}) for label in MARKS)
     return [pod for listed in lists for pod in listed.values.values() if not pod.terminating]
 
 
 def read_detached(api: KubeApi, pod: Pod, *, move: str) -> RawPod | None:
-    """Read a pod, unless it is gone or was not detached by the surge that `move` names.
-
-    Raises:
-        ApiError: it could not be read.
-    """
+    """Read a pod, unless it is gone or was not detached by the surge that `move` names."""
     raw = read_pod(api, pod)
     if raw is None or raw["metadata"].get("deletionTimestamp"):
         return None
@@ -86,11 +75,7 @@ def read_detached(api: KubeApi, pod: Pod, *, move: str) -> RawPod | None:
 
 
 def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
-    """Return a reference to the workload, to control the pod while it is detached, or None if there is none.
-
-    Raises:
-        ApiError: the ReplicaSet could not be read.
-    """
+    """Return a reference to the workload, to control the pod while it is detached, or None if there is none."""
     if pod.owner is None:
         return None
     path = REPLICA_SET.path(pod.namespace)
@@ -120,9 +105,6 @@ def detach(  # noqa: PLR0913  # the marks
     The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that.
     `uncounting` are annotations for an autoscaler. They are left out if the pod already has one of them.
     Return the server's time of the patch, in whole seconds, if it says that.
-
-    Raises:
-        ApiError: the patch failed or got no response.
     """
     metadata = raw["metadata"]
     kind = kind_by_hash(metadata["labels"])
@@ -139,21 +121,13 @@ def detach(  # noqa: PLR0913  # the marks
 
 
 def cheapen(api: KubeApi, pod: Pod) -> None:
-    """Give a pod the lowest deletion cost.
-
-    Raises:
-        ApiError: the patch failed or got no response.
-    """
+    """Give a pod the lowest deletion cost."""
     body = {"metadata": {"uid": pod.uid, "annotations": {DELETION_COST: str(LOWEST_COST)}}}
     api.request("PATCH", pod_path(pod), body=body, content_type=MERGE_PATCH, timeout=CALL_SECONDS)
 
 
 def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
-    """Restore a detached pod's template hash. Its ReplicaSet then adopts it, and deletes a pod of its own choice.
-
-    Raises:
-        ApiError: the patch failed or got no response.
-    """
+    """Restore a detached pod's template hash. Its ReplicaSet then adopts it, and deletes a pod of its own choice."""
     labels = raw["metadata"]["labels"]
     owners = raw["metadata"].get("ownerReferences") or ()
     mark = find_mark(labels) or DETACHED

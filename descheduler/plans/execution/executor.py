@@ -7,11 +7,7 @@
 5. Wait until the planned pods are bound.
 
 If validation fails because the cluster has changed, the plan may be repaired. Its new revision starts at stage 1.
-Whatever the outcome, the plan is closed and its slot is freed.
-
-The "slot" (`PlanSlotStore`) is the one object in the cluster that names the plan in force. Stage 1 takes it, and the
-extender's replicas learn from it which plan to follow. The "gate" (`EvictionGate`) is a lock within this process. It
-lets the plan and the eviction cycle take turns, so that the safety checks of each see the evictions of the other.
+Whatever the outcome, the plan is closed and the slot is freed. `plan_run.py` explains the slot and the gate.
 """
 
 from collections.abc import Callable, Mapping
@@ -20,7 +16,7 @@ from typing import Final
 
 from descheduler.plans import end_reasons
 from descheduler.plans.execution.evictions import DisruptionRunner, PlanProgressMonitor
-from descheduler.plans.execution.guard import AbortWatcher, PlanGuard, RepairStop, retry_transient
+from descheduler.plans.execution.guard import PlanGuard, SolveStop, retry_transient
 from descheduler.plans.execution.installation import install
 from descheduler.plans.execution.keeper_jobs import PlanKeepers
 from descheduler.plans.execution.nominations import Nominator
@@ -105,31 +101,21 @@ class PlanExecutor:
                 self._end = self._run_stages()
             finally:
                 self._keepers.end()
-            if self._end.phase is not PlanPhase.COMPLETED:
-                self._add_why_keepers_are_missing()
-            self._mark_if_outdated_before_evicting()
-            if self._end.phase is not PlanPhase.COMPLETED:
-                self._take_back_nominations()
+            if self._end.phase is PlanPhase.COMPLETED:
+                return
+            if self._keepers.why_missing:
+                self._end = replace(self._end, reason=f"{self._end.reason}; {self._keepers.why_missing}")
+            # A cool-down follows a validated plan that fails. One that disturbed no pod needs none.
+            if self.carried.for_nothing:
+                self._status.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
+            cluster, _ = self._monitor.look()
+            self._nominator.take_back(cluster)
 
     def _run_stages(self) -> PlanEnd:
         # A stage returns the plan's end if it fails, and None if the plan goes on.
         return (
             self._install() or self._validate() or self._evict() or self._await_termination() or self._await_binding()
         )
-
-    def _add_why_keepers_are_missing(self) -> None:
-        """Add to the plan's reason that a keeper, a pod that holds freed room, was missing."""
-        if self._keepers.why_missing:
-            self._end = replace(self._end, reason=f"{self._end.reason}; {self._keepers.why_missing}")
-
-    def _mark_if_outdated_before_evicting(self) -> None:
-        # A cool-down follows a validated plan that fails. This plan disturbed no pod, so it needs none.
-        if self.carried.for_nothing:
-            self._status.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
-
-    def _take_back_nominations(self) -> None:
-        cluster, _ = self._monitor.look()
-        self._nominator.take_back(cluster)
 
     def _store_repaired_revision(self) -> bool:
         """Store a repaired revision of an outdated plan. Return False if the plan must end instead.
@@ -140,7 +126,7 @@ class PlanExecutor:
         deps = self._deps
         if self._repair is None or self._outdated_by is None or guard.plan.revision > self._loaded.policy.plan.repairs:
             return False
-        stop = RepairStop(AbortWatcher(guard))
+        stop = SolveStop(guard)
         repaired = self._repair(guard.plan, self._outdated_by, stop)
         # The repair took time. Meanwhile an operator may have aborted the plan, or this process lost the lead.
         stop_reason = stop.reason or retry_transient(deps, self._check_may_continue)

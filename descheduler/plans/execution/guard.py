@@ -15,7 +15,7 @@ from typing import Final
 
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, RecordingEvictor, still_runs
 from descheduler.moves import evicting
-from descheduler.moves.evicting import STALE, EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
+from descheduler.moves.evicting import STALE, EvictionAttempt, EvictionDependencies, EvictionOptions, await_reservation
 from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
@@ -205,31 +205,19 @@ class AbortWatcher:
         return None if stop_reason is None or stop_reason.passing else stop_reason
 
 
-@dataclass(slots=True)
-class RepairStop:
-    """The stop signal for a solve that repairs a plan. Once set, it stays set."""
+class SolveStop:
+    """The stop signal for a solve while a plan is in force. Once the plan must stop, it stays set."""
 
-    watcher: AbortWatcher
-    reason: StopReason | None = None
+    def __init__(self, guard: PlanGuard, *, cancelled: Stop | None = None) -> None:
+        self.reason: StopReason | None = None
+        self._watcher = AbortWatcher(guard)
+        self._cancelled = cancelled
 
     def is_set(self) -> bool:
-        self.reason = self.reason or self.watcher.guard.check_process() or self.watcher.poll()
+        if self._cancelled is not None and self._cancelled.is_set():
+            return True
+        self.reason = self.reason or self._watcher.guard.check_process() or self._watcher.poll()
         return self.reason is not None
-
-
-@dataclass(frozen=True, slots=True)
-class BlockingSolveStop:
-    """The stop signal for a solve under `plan.blocking`: set if the request is cancelled or the plan must stop."""
-
-    cancelled: Stop
-    abort_watcher: AbortWatcher
-
-    def is_set(self) -> bool:
-        return (
-            self.cancelled.is_set()
-            or self.abort_watcher.guard.check_process() is not None
-            or self.abort_watcher.poll() is not None
-        )
 
 
 def retry_transient(deps: PlanDependencies, attempt: Callable[[], StopReason | None]) -> StopReason | None:
@@ -333,7 +321,9 @@ class PlanEvictions:
             waited_for=_TRANSIENT,
             good_for=float("inf"),
             draft=self._draft,
-            announce=ReservationWaiter(api=deps.api, namespace=deps.namespace, clock=deps.clock, pause=deps.pause).wait,
+            announce=partial(
+                await_reservation, api=deps.api, namespace=deps.namespace, clock=deps.clock, pause=deps.pause
+            ),
             surge_runner=deps.surge_runner() if step.surge else None,
             plan=self.plan.name,
         )

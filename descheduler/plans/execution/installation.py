@@ -5,9 +5,7 @@ from typing import Final
 from descheduler.plans import end_reasons
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution.guard import AbortWatcher, PlanGuard
-from descheduler.plans.outcome import (
-    StopReason,
-)
+from descheduler.plans.outcome import StopReason
 from descheduler.plans.store import SlotTaken
 from policies.values.plans import Plan
 from sources.kube import api

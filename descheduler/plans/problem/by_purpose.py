@@ -1,8 +1,9 @@
 """The input and result of a solve, and the problem that is posed for each purpose of a plan."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
+from operator import add
 from typing import Final
 
 import numpy as np
@@ -14,7 +15,6 @@ from descheduler.plans.problem.objective_limits import limit_steps
 from descheduler.plans.problem.partition import PodsToJudge
 from descheduler.plans.problem.relief import for_relief
 from descheduler.plans.problem.shortlist import shortlisted_pods
-from descheduler.plans.problem.violations import build_for_violations
 from descheduler.solver.solution import PROVEN, Solution
 from policies.eviction.checks.order import WorkloadOnNode
 from policies.eviction.context import EvictionContext
@@ -216,13 +216,20 @@ def _room_problem(question: SolveInput) -> Posed:
 def _violations_problem(question: SolveInput) -> Posed:
     purpose = question.purpose
     known = purpose.misplaced if isinstance(purpose, MendViolations) else {}
-    misplaced = {uid: misplaced_pod for uid, misplaced_pod in known.items() if uid in question.relief}
-    if not misplaced:
+    reasons = {uid: misplaced.candidate.reason for uid, misplaced in known.items() if uid in question.relief}
+    if not reasons:
         return ComputedPlan(why_none=NOTHING_PENDING)
     context = purpose.with_limits(question.context)
-    built = build_for_violations(context, misplaced, measured=question.measured, resting=question.resting)
-    settled = not any(item.must_leave for item in built.problem.items)
-    return ComputedPlan(built=built, why_none=NOTHING_PENDING) if settled else built
+    built = build(context, measured=question.measured, resting=question.resting, misplaced=reasons)
+    if not any(item.must_leave for item in built.problem.items):
+        return ComputedPlan(built=built, why_none=NOTHING_PENDING)
+    # The solver keeps the room of a pod that must leave. Here it is free, so two pods can trade places.
+    sites = list(built.problem.sites)
+    for item in built.problem.items:
+        if item.must_leave and item.node is not None:
+            site = sites[item.node]
+            sites[item.node] = replace(site, room=tuple(map(add, site.room, item.requests, strict=False)))
+    return replace(built, problem=replace(built.problem, sites=tuple(sites)))
 
 
 # By `PlanPurpose.name`.

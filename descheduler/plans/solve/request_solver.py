@@ -121,7 +121,11 @@ class PlanSolver:
             return plan_given_moves(given, question, template)
 
         began = self.clock.monotonic()
-        posed = _build_problem(question, stop)
+        to_judge = partial(pods_to_judge, give_way=question.give_way, stop=stop) if question.give_way else None
+        posed = problem_to_solve(replace(question, to_judge=to_judge))
+        # `pods_to_judge` ends early when it is told to stop, so the problem may be incomplete.
+        if to_judge is not None and stop.is_set():
+            return ComputedPlan(why_none=CANCELLED)
         if isinstance(posed, ComputedPlan):
             return posed
         built, state = posed
@@ -155,8 +159,9 @@ class PlanSolver:
             return self._solve_and_break_ties(variant, replace(options, time_limit=seconds_left), template, stop)
 
         built, solution, answer = solve_in_stages(whole, solve)
-        if built.shortlist:
-            solution = _without_proof(solution)
+        if built.shortlist:  # the proof and the bounds hold only for those nodes
+            proof = UNPROVEN.get(solution.proof, solution.proof)
+            solution = replace(solution, proof=proof, bounds=(), disruptions_bound=None)
         return built, solution, answer
 
     def _solve_and_break_ties(self, built: BuiltProblem, options: Options, template: Plan, stop: Stop) -> Solved:
@@ -214,16 +219,6 @@ class PlanSolver:
         return max(MIN_SOLVE_SECONDS, seconds - elapsed)
 
 
-def _build_problem(question: SolveInput, stop: Stop) -> tuple[BuiltProblem, str] | ComputedPlan:
-    """Return the solver's problem and a hash of the cluster's state, or a result that says why there is no problem."""
-    to_judge = partial(pods_to_judge, give_way=question.give_way, stop=stop) if question.give_way else None
-    posed = problem_to_solve(replace(question, to_judge=to_judge))
-    # `pods_to_judge` ends early when it is told to stop, so the problem may be incomplete.
-    if to_judge is not None and stop.is_set():
-        return ComputedPlan(why_none=CANCELLED)
-    return posed
-
-
 def _with_answer(computed: ComputedPlan, answer: Plan | Refusal, question: SolveInput, proof: Proof) -> ComputedPlan:
     """Add the plan to the result if it serves the request's purpose. Otherwise add why there is no plan."""
     if isinstance(answer, Plan) and answer.entries:
@@ -233,11 +228,6 @@ def _with_answer(computed: ComputedPlan, answer: Plan | Refusal, question: Solve
     if not answer.entries:
         return replace(computed, why_none=str(proof))
     return replace(computed, plan=answer)
-
-
-def _without_proof(solution: Solution) -> Solution:
-    """Drop the proof and the bounds, which hold only for a shortlist of nodes."""
-    return replace(solution, proof=UNPROVEN.get(solution.proof, solution.proof), bounds=(), disruptions_bound=None)
 
 
 def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
@@ -339,22 +329,18 @@ class PlannerState:
 
     def finished(self, carried: ExecutionResult, loaded: LoadedPolicy) -> None:
         """Record and report a finished plan, and delete expired ones."""
-        if not carried.written:
-            self.recovery.queue_status_write(
-                UnwrittenResult(plan=carried.plan, word=carried.end.word, counted=carried.ours)
-            )
-        if carried.ours:
-            self._report(carried)
-        # The local copy lacks the operator's `spec.abort`.
-        plan = replace(carried.plan, abort=carried.end.reason) if carried.end.by_hand else carried.plan
-        self.recovery.remember(plan, loaded)
-
-    def _report(self, carried: ExecutionResult) -> None:
         deps = self.deps
         plan = carried.plan
-        deps.metrics.ended(plan, outcome=str(plan.phase), word=carried.end.word)
-        deps.events.tell(outcome.end_events(plan, deps.namespace, carried.evicted))
-        deps.reporter.write_plan(plan, outcome=str(plan.phase))
+        if not carried.written:
+            self.recovery.queue_status_write(UnwrittenResult(plan=plan, word=carried.end.word, counted=carried.ours))
+        if carried.ours:
+            deps.metrics.ended(plan, outcome=str(plan.phase), word=carried.end.word)
+            deps.events.tell(outcome.end_events(plan, deps.namespace, carried.evicted))
+            deps.reporter.write_plan(plan, outcome=str(plan.phase))
+        # The local copy lacks the operator's `spec.abort`.
+        if carried.end.word == outcome.ABORT_REQUESTED:
+            plan = replace(plan, abort=carried.end.reason)
+        self.recovery.remember(plan, loaded)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -6,8 +6,7 @@ from functools import partial
 
 import pytest
 
-from descheduler.consolidation.search import find_consolidation
-from descheduler.consolidation.surge_checks import find_checking_surges_last
+from descheduler.consolidation.search import find_checking_surges_last, find_consolidation
 from descheduler.consolidation.survey import ConsolidationInput
 from policies.consolidation.peaks import RequestPeaks, explain_dip, with_wider_margin
 from policies.values.surges import TEMPLATE_HASH

@@ -1,13 +1,14 @@
 """Eviction attempts: the order of their steps, backoff, and the lock that they share with plans."""
 
 import random
+from types import SimpleNamespace
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from descheduler.moves import evicting
-from descheduler.moves.evicting import EvictionGate, RetryBackoff
+from descheduler.moves.evicting import EvictionGate, retry_pause
 from descheduler.records.store import RecordStore
 from policies.values.evictions import RecordState, Refusal
 from simulator.kube.faults import Fail
@@ -18,27 +19,26 @@ from tests.descheduler.builders import WEB
 from tests.descheduler.conftest import PutPod
 from tests.simulator.kube.faults import Before, LostAnswer, LostRequest, Unconnected
 
-SOME = RetryBackoff(first=1.0, factor=2.0, longest=30.0, jitter=0.5)
 waits = st.none() | st.floats(0, 300)
 
 
 @given(st.integers(1, 5000), waits, st.integers())
 def test_a_pause_is_at_least_what_was_asked_and_bounded(failures: int, asked: float | None, seed: int) -> None:
-    pause = SOME.after(failures, retry_after=asked, rng=random.Random(seed))
+    pause = retry_pause(failures, retry_after=asked, rng=random.Random(seed))
 
     assert max(asked or 0.0, min(30.0, 2.0 ** min(failures - 1, 10))) <= pause <= 1.5 * max(asked or 0.0, 30.0)
 
 
 def test_pauses_grow_until_the_longest() -> None:
-    steady = RetryBackoff(first=1.0, factor=2.0, longest=30.0, jitter=0.0)
+    steady = SimpleNamespace(random=lambda: 0.0)
 
-    pauses = [steady.after(failures, retry_after=None, rng=random.Random(0)) for failures in range(1, 8)]
+    pauses = [retry_pause(failures, retry_after=None, rng=steady) for failures in range(1, 8)]
 
     assert pauses == [1, 2, 4, 8, 16, 30, 30]
 
 
 def test_the_same_seed_gives_the_same_pauses() -> None:
-    first, second = (SOME.after(3, retry_after=2.0, rng=random.Random(7)) for _ in range(2))
+    first, second = (retry_pause(3, retry_after=2.0, rng=random.Random(7)) for _ in range(2))
 
     assert first == second
 

@@ -2,6 +2,7 @@
 
 import random
 from dataclasses import replace
+from functools import partial
 from types import SimpleNamespace
 
 import pytest
@@ -12,7 +13,7 @@ from descheduler.moves.evicting import (
     EvictionDependencies,
     EvictionGate,
     EvictionOptions,
-    ReservationWaiter,
+    await_reservation,
     draft_record,
     evict_victims,
 )
@@ -96,7 +97,7 @@ def test_no_second_check_is_needed_if_no_replica_was_behind(server, clock):
     policy = make_policy().model_copy(update={"steering": Steering(reserve_destination=True)})
     plain = draft_record(victim(make_pod()), policy_hash="")
     reserved = with_reservation(plain, make_pod(), policy)
-    waiter = ReservationWaiter(api=server, namespace="bayplan-system", clock=clock, pause=clock.advance)
+    wait = partial(await_reservation, api=server, namespace="bayplan-system", clock=clock, pause=clock.advance)
 
     assert reserved.reserved_for is not None
-    assert (waiter.wait(plain), waiter.wait(reserved)) == (False, False)
+    assert (wait(plain), wait(reserved)) == (False, False)

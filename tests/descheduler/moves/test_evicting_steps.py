@@ -1,8 +1,9 @@
 """The order and timing of an eviction's steps, what its record notes, and who may claim beside a plan."""
 
-import random
 from contextlib import nullcontext
 from dataclasses import replace
+from functools import partial
+from types import SimpleNamespace
 
 import pytest
 
@@ -11,8 +12,7 @@ from descheduler.moves.evicting import (
     EvictionDependencies,
     EvictionGate,
     EvictionOptions,
-    ReservationWaiter,
-    RetryBackoff,
+    await_reservation,
     draft_record,
     evict_victims,
 )
@@ -45,7 +45,7 @@ class Run:
             observing=False,
             evictor=self,
             surge_runner=self,
-            retry_for=1.5,
+            retry_for=3.0,
             good_for=0,
             draft=lambda victim: draft_record(victim, policy_hash=""),
         )
@@ -56,8 +56,7 @@ class Run:
             outdated=lambda: False,
             pause=lambda seconds: self.steps.append(f"wait {seconds:g}") or clock.advance(seconds),
             clock=clock,
-            rng=random.Random(0),
-            pauses=RetryBackoff(first=0.5, jitter=0),
+            rng=SimpleNamespace(random=lambda: 0.0),
         )
         self.attempt, *_ = evict_victims(
             [Victim(candidate=make_candidate(make_pod(name), surge=surge), destination="n2") for name in pods],
@@ -92,15 +91,15 @@ RUNS = {
     "slow announcement": (SLOW, "check, check, evict a", "accepted"),
     "slow announcement of a surge": (SLOW | {"surge": True}, "check, detach", "detached"),
     "refused at first": (SLOW | {"verdicts": [PDB], "pods": "ab"}, "check, check, check, evict b", "pdb"),
-    "refused once recorded": (SLOW | {"verdicts": [None, PDB]}, "check, check, wait 0.5, check, evict a", "accepted"),
+    "refused once recorded": (SLOW | {"verdicts": [None, PDB]}, "check, check, wait 1, check, evict a", "accepted"),
     "given up": (
         {"answers": [BUSY] * 3},
-        "check, evict a, wait 0.5, check, evict a, wait 1, check, evict a",
-        "3 attempts in 2 s",
+        "check, evict a, wait 1, check, evict a, wait 2, check, evict a",
+        "3 attempts in 3 s",
     ),
     "others go first": (
         {"answers": [BUSY], "pods": "ab"},
-        "check, evict a, check, evict b, wait 0.5, check after b, evict a",
+        "check, evict a, check, evict b, wait 1, check after b, evict a",
         "accepted",
     ),
     "stale": ({"good_for": -1}, "", "the next cycle will decide"),
@@ -185,11 +184,15 @@ def test_step_waits_for_the_lock_until_the_process_stops():
 def test_wait_for_a_silent_replica_ends_with_a_warning(server, caplog, reserved, stopping, seconds):
     server.put(merged(raw_lease("a", renewTime=rfc3339(NOW)), {"metadata": {"annotations": {RESERVATIONS: ""}}}))
     clock = server.clock
-    waiter = ReservationWaiter(
-        api=server, namespace="bayplan-system", clock=clock, pause=lambda _: clock.advance(1) or stopping
+    wait = partial(
+        await_reservation,
+        api=server,
+        namespace="bayplan-system",
+        clock=clock,
+        pause=lambda _: clock.advance(1) or stopping,
     )
 
-    waited = waiter.wait(make_record().noting(reserved_for=reserved))
+    waited = wait(make_record().noting(reserved_for=reserved))
 
     assert clock.monotonic() == seconds
     assert waited is ("a has not acknowledged" in caplog.text) is bool(reserved)

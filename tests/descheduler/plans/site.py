@@ -34,6 +34,7 @@ from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import decode_plan, decode_slot
+from sources.kube.enrolment import EnrolmentReader
 from sources.kube.workloads import ScaleReader
 from tests.descheduler.builders import make_policy
 from tests.descheduler.plans.scheduling import Replica, Scheduler
@@ -206,7 +207,10 @@ class Process:
             api=api,
             namespace=OWN,
             reader=ScalableOwnersReader(
-                ListingClusterReader(api, site.clock), ScaleReader(api, site.clock), lambda: site.policy
+                ListingClusterReader(api, site.clock),
+                ScaleReader(api, site.clock),
+                lambda: site.policy,
+                EnrolmentReader(api, OWN, site.clock),
             ),
             store=PlanStore(api, namespace=OWN, clock=site.clock),
             slot=self.slot,

@@ -56,7 +56,7 @@ class CronShop(RecommendedShop):
         process, began = Process(self._setting), self.cluster.clock.now()
 
         def renew_by_hand(service, **_):
-            self._renewals = process.elector.step, service.slot.renew
+            self._renewals = process.elector.step, service.deps.slot.renew
             return []
 
         vars(process)["_renewing"] = renew_by_hand

@@ -8,10 +8,8 @@ import pytest
 from descheduler.evictor import AnswerKind
 from descheduler.moves.evicting import STALE
 from descheduler.plans.execution.guard import (
-    AbortWatcher,
-    BlockingSolveStop,
     GuardedEvictor,
-    RepairStop,
+    SolveStop,
     retry_transient,
 )
 from descheduler.plans.outcome import StopReason
@@ -39,8 +37,8 @@ def test_state_of_the_process_stops_the_plan_and_its_solver(site, guard):
 
     for expected, one in guards.items():
         assert word(one.check_all()) == expected
-        assert RepairStop(AbortWatcher(one)).is_set() is bool(expected)
-        assert BlockingSolveStop(Event(), AbortWatcher(one)).is_set() is bool(expected)
+        assert SolveStop(one).is_set() is bool(expected)
+        assert SolveStop(one, cancelled=Event()).is_set() is bool(expected)
 
 
 def test_plan_makes_way_when_asked(guard):

@@ -9,12 +9,10 @@ import pytest
 from descheduler.evictor import AnswerKind
 from descheduler.plans.dependencies import PlanDependencies
 from descheduler.plans.execution.guard import (
-    AbortWatcher,
-    BlockingSolveStop,
     GuardedEvictor,
     PlanEvictions,
     PlanGuard,
-    RepairStop,
+    SolveStop,
     retry_transient,
 )
 from descheduler.plans.execution.installation import install
@@ -74,9 +72,9 @@ def test_pause_and_lasting_stop_halt_a_plan(site, guard):
 def test_abort_is_seen_within_half_a_second_and_stops_solvers_for_good(site, guard):
     site.clock.advance(8 - site.clock.monotonic() % 8)
     guard = replace(guard, deps=replace(guard.deps, leads=lambda: True))
-    repair, cancelled = RepairStop(AbortWatcher(guard)), Event()
+    repair, cancelled = SolveStop(guard), Event()
     cancelled.set()
-    assert BlockingSolveStop(cancelled, AbortWatcher(guard)).is_set()
+    assert SolveStop(guard, cancelled=cancelled).is_set()
     abort(site)
     site.server.faults.add(Unconnected(), path="*/placementplans/*", user="a")
 
@@ -86,7 +84,7 @@ def test_abort_is_seen_within_half_a_second_and_stops_solvers_for_good(site, gua
         site.clock.advance(0.25)
 
     assert seen == [False, False, True, True]
-    assert BlockingSolveStop(Event(), AbortWatcher(guard)).is_set()
+    assert SolveStop(guard, cancelled=Event()).is_set()
 
 
 def test_shutdown_leaves_one_more_try(guard):
