@@ -183,8 +183,8 @@ def run() -> None:
 PLAN_COMMANDS: Final[dict[str, LazyCommand]] = {
     "solve": LazyCommand("bayplan.plan.solve", "solve", "Compute a plan for a snapshot or a live cluster (dry run)."),
     "replay": LazyCommand("bayplan.plan.solve", "replay", "Run the solver again on a saved problem."),
-    "show": LazyCommand("bayplan.plan.show", "show", "Show the cluster's plans and their progress."),
-    "abort": LazyCommand("bayplan.plan.abort", "abort", "Stop a plan before its next eviction."),
+    "show": LazyCommand("bayplan.plan.stored", "show", "Show the cluster's plans and their progress."),
+    "abort": LazyCommand("bayplan.plan.stored", "abort", "Stop a plan before its next eviction."),
 }
 
 

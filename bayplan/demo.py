@@ -6,8 +6,8 @@ import shlex
 import shutil
 import sys
 import threading
-from collections.abc import Iterable, Iterator, Sequence
-from contextlib import closing, contextmanager
+from collections.abc import Iterable, Sequence
+from contextlib import closing
 from itertools import takewhile
 from pathlib import Path
 from statistics import median
@@ -19,10 +19,10 @@ from rich.console import Console, Group, RenderableType
 from rich.live import Live
 from rich.panel import Panel
 from rich.progress_bar import ProgressBar
-from rich.table import Table
+from rich.table import Column, Table
 from rich.text import Text
 
-from bayplan.exits import Exit, NotInstalled
+from bayplan.exits import Exit, NotInstalled, exit_on_unwritable
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import html_option, in_writable_folder
 from bayplan.tables import console
@@ -57,9 +57,7 @@ Next steps:
 
 def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, height: int) -> RenderableType:
     """Render progress, node table and as many recent events as fit a terminal of `height` lines."""
-    table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
-    for heading in ("node", "pods", "CPU demand"):
-        table.add_column(heading, no_wrap=True)
+    table = _table("node", "pods", "CPU demand")
     for node, demand in moment.demand.items():
         table.add_row(node, str(moment.pods[node]), demand_bar(demand))
     state = f"{len(moment.waiting)} pending, slowest frontend {moment.slowest * 1000:.0f} ms"
@@ -91,13 +89,9 @@ def demand_bar(demand: float) -> Text:
     return Text(f"{'█' * filled}{'·' * (_BAR_WIDTH - filled)} {demand:.0%}", style=style)
 
 
-def comparison_table(alone: ScenarioRun, ours: ScenarioRun) -> Table:
-    table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
-    for heading in ("", "kube-scheduler alone", "with Bayplan"):
-        table.add_column(heading, no_wrap=True)
-    for name, *values in _rows(alone, ours):
-        table.add_row(name, *values)
-    return table
+def _table(*headings: str) -> Table:
+    columns = (Column(heading, no_wrap=True) for heading in headings)
+    return Table(*columns, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
 
 
 def _rows(*stories: ScenarioRun) -> Iterable[tuple[str, ...]]:
@@ -149,15 +143,18 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     out.print()
     _run_scenario(ours, _BAYPLAN_TITLE, out, plain=plain, stop=stop)
     found = tuple(scenario_assertions(alone, ours))
+    comparison = _table("", "kube-scheduler alone", "with Bayplan")
+    for row in _rows(alone, ours):
+        comparison.add_row(*row)
     out.print()
-    out.print(comparison_table(alone, ours), render_assertions(found), sep="\n")
+    out.print(comparison, render_assertions(found), sep="\n")
     if file is not None:
-        with _writing(file):
+        with exit_on_unwritable(file):
             write_whole(picture(alone, ours).encode(), file)
         out.print(f"\nWrote a chart of both runs to {file}", markup=False)
     if html is not None:
         runs = [run.recorder for run in (ours, alone) if run.recorder is not None]
-        with _writing(html):
+        with exit_on_unwritable(html):
             write_page(
                 html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES, summary=RunSummary(totals=[*_rows(ours, alone)])
             )
@@ -171,14 +168,6 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
 def _own_command() -> str:
     """Return what the reader types to run this command. After `make demo`, it is not on PATH."""
     return "bayplan" if shutil.which("bayplan") else shlex.quote(sys.argv[0])
-
-
-@contextmanager
-def _writing(file: Path) -> Iterator[None]:
-    try:
-        yield
-    except OSError as error:
-        raise click.UsageError(f"cannot write {file}: {error.strerror}") from error
 
 
 def _run_scenario(story: ScenarioRun, title: str, out: Console, *, plain: bool, stop: threading.Event) -> None:

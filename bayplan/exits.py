@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from enum import IntEnum
+from pathlib import Path
 from typing import Final
 
 import click
@@ -55,6 +56,15 @@ def exit_on_bad_policy() -> Iterator[None]:
         yield
     except PolicyErrors as errors:
         raise BadPolicy(errors.problems) from errors
+
+
+@contextmanager
+def exit_on_unwritable(file: Path) -> Iterator[None]:
+    """Turn an `OSError` raised in the block into a usage error about the file."""
+    try:
+        yield
+    except OSError as error:
+        raise click.UsageError(f"{file} cannot be written: {error.strerror or error}") from error
 
 
 class NoLease(click.ClickException):

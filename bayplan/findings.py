@@ -3,6 +3,7 @@
 from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from functools import partial
 from typing import Final
 
 OWN_FAULT: Final = "this is a fault of Bayplan, not of your set-up; please report it with the traceback from the log"
@@ -11,9 +12,9 @@ OWN_FAULT: Final = "this is a fault of Bayplan, not of your set-up; please repor
 class Severity(StrEnum):
     """The kinds of finding, most severe first."""
 
-    ERROR = "error"
+    ERROR = "error"  # keeps Bayplan from working
     UNCHECKED = "unchecked"
-    WARNING = "warning"
+    WARNING = "warning"  # may be intentional, or Bayplan can work around it
     NOTE = "note"  # of a choice, or of a state that passes by itself; its check stays `ok`
 
 
@@ -35,24 +36,10 @@ class Finding:
         return replace(self, needs=frozenset(parts))
 
 
-def error(seen: str, fix: str) -> Finding:
-    """Return a finding for a problem that keeps Bayplan from working."""
-    return Finding(Severity.ERROR, seen, fix)
-
-
-def warning(seen: str, fix: str) -> Finding:
-    """Return a finding for something that may be intentional, or that Bayplan can work around."""
-    return Finding(Severity.WARNING, seen, fix)
-
-
-def note(seen: str, fix: str) -> Finding:
-    """Return a finding for something that the user chose, or that passes by itself."""
-    return Finding(Severity.NOTE, seen, fix)
-
-
-def unchecked(seen: str, fix: str) -> Finding:
-    """Return a finding that says what could not be checked."""
-    return Finding(Severity.UNCHECKED, seen, fix)
+error: Final = partial(Finding, Severity.ERROR)
+unchecked: Final = partial(Finding, Severity.UNCHECKED)
+warning: Final = partial(Finding, Severity.WARNING)
+note: Final = partial(Finding, Severity.NOTE)
 
 
 class CannotCheckError(Exception):

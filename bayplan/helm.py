@@ -33,7 +33,7 @@ def _chart() -> str:
     return "CHART"  # the images carry none
 
 
-def own_kubeconfig() -> Path | None:
+def _own_kubeconfig() -> Path | None:
     """Return the running command's kubeconfig, unless Helm and kubectl would find it by themselves."""
     if (context := click.get_current_context(silent=True)) is None:
         return None
@@ -41,10 +41,10 @@ def own_kubeconfig() -> Path | None:
     return context.params.get("kubeconfig") if typed or os.environ.get("BAYPLAN_KUBECONFIG") else None
 
 
-def cluster_flags() -> str:
-    """Return the flags that make Helm reach the running command's cluster."""
-    flags = (("--kubeconfig", own_kubeconfig()), ("--kube-context", kube_context()))
-    return " ".join(f"{flag} {shlex.quote(str(value))}" for flag, value in flags if value is not None)
+def cluster_flags(context_flag: str = "--context") -> str:
+    """Return the flags that make another command reach the running command's cluster, each after a space."""
+    flags = (("--kubeconfig", _own_kubeconfig()), (context_flag, kube_context()))
+    return "".join(f" {flag} {shlex.quote(str(value))}" for flag, value in flags if value is not None)
 
 
 def helm_command(verb: str, *flags: str, namespace: str = DEFAULT_NAMESPACE, release: str = "bayplan") -> str:
@@ -61,7 +61,7 @@ def upgrade_command(*, namespace: str, release: str) -> str:
     always gives a value.
     """
     flags = f"--reuse-values -f {VALUES_FILE}"
-    return helm_command("upgrade", flags, cluster_flags(), namespace=namespace, release=release)
+    return helm_command("upgrade", flags, cluster_flags("--kube-context"), namespace=namespace, release=release)
 
 
 def setting(path: str, value: str) -> str:

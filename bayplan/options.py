@@ -1,9 +1,9 @@
-"""The options that several subcommands share, and their validation."""
+"""The options that several subcommands share, their validation, and the examples in their help."""
 
 import functools
 import os
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from importlib import resources
 from pathlib import Path
@@ -113,15 +113,8 @@ def in_pod() -> bool:
 class _Kubeconfig(click.Path):
     """A kubeconfig path, or a `KUBECONFIG`-style list (`a:b`) in which at least one file must exist."""
 
-    def __init__(self, *, only_with: str | None, unless: str | None) -> None:
-        super().__init__(exists=True, dir_okay=False, path_type=Path)
-        self._only_with = only_with
-        self._unless = unless
-
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:  # noqa: ANN401  # click's signature
-        if self._only_with is not None and ctx is not None and not ctx.params.get(self._only_with):
-            return Path(value)
-        if self._unless is not None and ctx is not None and isinstance(_first(ctx.params.get(self._unless)), Path):
+        if ctx is not None and _is_offline(ctx.params):  # a stale KUBECONFIG is then no error
             return Path(value)
         from sources.kube.credentials import kubeconfig_files  # noqa: PLC0415  # imports the Kubernetes client, which is slow
 
@@ -130,8 +123,12 @@ class _Kubeconfig(click.Path):
         return Path(value)
 
 
-def _first(value: object) -> object:
-    return value[0] if isinstance(value, tuple) and value else value
+def _is_offline(params: Mapping[str, Any]) -> bool:
+    """Return whether a command's `--live`, `--snapshot` or FILES say that it needs no cluster. They must be eager."""
+    if "live" in params:
+        return not params["live"]
+    files = params.get("files")
+    return isinstance(params.get("snapshot"), Path) or (isinstance(files, tuple) and bool(files))
 
 
 def _kubeconfig_or_default(_ctx: click.Context, _param: click.Parameter, given: Path | None) -> Path | None:
@@ -141,10 +138,7 @@ def _kubeconfig_or_default(_ctx: click.Context, _param: click.Parameter, given: 
 
 
 def _kubeconfig_option[Command: Callable[..., Any]](
-    default: str = "~/.kube/config, or the ServiceAccount in a pod",
-    *,
-    only_with: str | None = None,
-    unless: str | None = None,
+    default: str,
     **settings: Any,  # noqa: ANN401  # click's settings
 ) -> Callable[[Command], Command]:
     """Return a decorator that adds `--kubeconfig`, and `--context` for `kube_context`."""
@@ -156,7 +150,7 @@ def _kubeconfig_option[Command: Callable[..., Any]](
     )
     kubeconfig = click.option(
         "--kubeconfig",
-        type=_Kubeconfig(only_with=only_with, unless=unless),
+        type=_Kubeconfig(exists=True, dir_okay=False, path_type=Path),
         envvar=["BAYPLAN_KUBECONFIG", "KUBECONFIG"],
         show_envvar=True,
         help=f"Path to the kubeconfig file. Default: {default}.",
@@ -171,12 +165,9 @@ def kube_context() -> str | None:
 
 
 # For interactive commands only: a service must not pick up a user's credentials by default.
-kubeconfig_option = _kubeconfig_option(callback=_kubeconfig_or_default)
-# For a command that needs a cluster only with an eager `--live`: without it, a stale KUBECONFIG is no error.
-live_kubeconfig_option = _kubeconfig_option(only_with="live", callback=_kubeconfig_or_default)
-# The same for a command that needs a cluster unless it has an eager `--snapshot`.
-offline_kubeconfig_option = _kubeconfig_option(unless="snapshot", callback=_kubeconfig_or_default)
-kubeconfig_unless_files_option = _kubeconfig_option(unless="files", callback=_kubeconfig_or_default)
+kubeconfig_option = _kubeconfig_option(
+    "~/.kube/config, or the ServiceAccount in a pod", callback=_kubeconfig_or_default
+)
 namespace_option = env_option(
     "--namespace",
     "-n",
@@ -262,22 +253,15 @@ def diagnostics_access_option[Command: Callable[..., Any]](diagnostics: str) -> 
     )
 
 
-output_option = click.option(
-    "--output",
-    "-o",
-    type=click.Choice(["table", "json"], case_sensitive=False),
-    default="table",
-    show_default=True,
-    help="Output format.",
-)
-wide_output_option = click.option(
-    "--output",
-    "-o",
-    type=click.Choice(["table", "wide", "json"], case_sensitive=False),
-    default="table",
-    show_default=True,
-    help="Output format. `wide` is the table with every detail.",
-)
+def output_formats[Command: Callable[..., Any]](*formats: str, remark: str = "") -> Callable[[Command], Command]:
+    """Return the option `--output`, whose default is the first format."""
+    choices = click.Choice(formats, case_sensitive=False)
+    meaning = f"Output format. {remark}".rstrip()
+    return click.option("--output", "-o", type=choices, default=formats[0], show_default=True, help=meaning)
+
+
+output_option = output_formats("table", "json")
+wide_output_option = output_formats("table", "wide", "json", remark="`wide` is the table with every detail.")
 
 policy_option = env_option(
     "--policy",
@@ -336,3 +320,8 @@ def checked_prometheus_url(url: str) -> str:
     except ValidationError as error:
         message = error.errors()[0]["msg"].removeprefix("Value error, ")
         raise click.BadParameter(message, param_hint="--prometheus-url") from error
+
+
+def examples(*command_lines: str) -> str:
+    """Return an epilog for click, which does not wrap its lines again."""
+    return "\n".join(["\b", "Examples:", *(f"  $ {line}" for line in command_lines)])

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import click
 
-from bayplan.cluster.access import ClusterAccess, live_policy, live_snapshot
-from bayplan.examples import examples
-from bayplan.options import check_destination, kubeconfig_option, namespace_option, policy_option
+from bayplan.cluster.access import live_policy, live_snapshot
+from bayplan.exits import exit_on_unwritable
+from bayplan.options import check_destination, examples, kubeconfig_option, namespace_option, policy_option
 from bayplan.terminal import echo
 from policies.feasibility.node_filters import ignored_resources
 from sources.snapshots.masking import mask
@@ -35,15 +35,14 @@ def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | No
     longer match.
     """
     check_destination(file)
-    whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
-    chosen = live_policy(whence, policy)
+    chosen = live_policy(policy, kubeconfig=kubeconfig, namespace=namespace)
     query = policy is not None or chosen.installed  # nobody has vouched for the default preset's address
-    taken = live_snapshot(whence, chosen.policy, installed=chosen.installed, query=query)
+    taken = live_snapshot(
+        chosen.policy, kubeconfig=kubeconfig, namespace=namespace, installed=chosen.installed, query=query
+    )
     if masked:
         taken = mask(taken, salt=secrets.token_hex(), ignored=ignored_resources(taken.cluster, chosen.policy.scheduler))
-    try:
+    with exit_on_unwritable(file):
         write_snapshot(taken, file)
-    except OSError as problem:
-        raise click.UsageError(f"{file} cannot be written: {problem.strerror or problem}") from problem
     cluster = taken.cluster
     echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods saved to {file}")

@@ -15,7 +15,7 @@ from rich.box import SIMPLE_HEAD
 from rich.table import Table
 
 from bayplan.cluster.policy_choice import given_policy
-from bayplan.exits import BadSnapshot, NotInstalled
+from bayplan.exits import BadSnapshot, NotInstalled, exit_on_unwritable
 from bayplan.options import POLICY_NAME, duration, policy_file
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
@@ -92,10 +92,8 @@ def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: floa
     if str(file) == "-":
         echo_document(encode_trace(content))
         return
-    try:
+    with exit_on_unwritable(file):
         write_whole(encode_trace(content).encode(), file)
-    except OSError as error:
-        raise click.UsageError(f"cannot write {file}: {error.strerror}") from error
 
 
 @trace.command(context_settings={"show_default": True})

@@ -1,4 +1,4 @@
-"""How to install Bayplan on an assessed cluster: the policy's first lines, and the commands."""
+"""How to install Bayplan on an assessed cluster: a policy whose lines say what they gain there, and the commands."""
 
 import json
 import shlex
@@ -9,17 +9,18 @@ from pathlib import Path
 from typing import Final
 
 from bayplan.assess.assessment import Assessment
+from bayplan.assess.fitting.control_plane import CONTROL_PLANE_LABEL
 from bayplan.assess.fitting.distribution import minor_of
-from bayplan.assess.fitting.hosts import CONTROL_PLANE_LABEL
+from bayplan.assess.fitting.platforms import Layout
 from bayplan.assess.fitting.series import nested, resource_lines
 from bayplan.assess.fitting.signals import SignalsChoice, is_local
-from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
-from bayplan.helm import VALUES_FILE, helm_command, is_published
+from bayplan.assess.layout import STEERED_BY_DEFAULT, LayoutChoice
+from bayplan.helm import VALUES_FILE, cluster_flags, helm_command, is_published
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
-from policies.values.formatting import printable
+from policies.values.formatting import format_count, printable
 
 NO_DRAINS: Final = "this version of Karpenter would add needless nodes for delayed evictions"
 _MOST_NAMESPACES: Final = 3
@@ -28,14 +29,12 @@ _OF_THE_PLATFORM: Final = ("kube-", "openshift-", "gke-", "gmp-", "cattle-")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Invocation:
-    """How the user ran the command, so that the next commands read the same input and reach the same cluster.
+    """How the user ran the command, so that the next commands read the same input.
 
     `values` is the chart's values file, and `wrote_values` is whether this run has written it.
     """
 
     arguments: Sequence[str] = ()
-    kubeconfig: Path | None = None
-    context: str | None = None
     namespace: str = DEFAULT_NAMESPACE
     registry: str | None = None
     values: Path = Path(VALUES_FILE)
@@ -46,14 +45,13 @@ class Invocation:
         """Whether nothing says where the images are."""
         return self.registry is None and not is_published()
 
-    def cluster_options(self, *, context_flag: str = "--context") -> str:
-        """Return the options that select the cluster, each after a space."""
-        options = (("--kubeconfig", self.kubeconfig), (context_flag, self.context))
-        return "".join(f" {flag} {shlex.quote(str(value))}" for flag, value in options if value is not None)
+
+def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> str:
+    """Return a short, observing policy. `prometheus` has the settings that the user gave, if any."""
+    return "".join(f"{line}\n" for line in _policy_lines(assessment, prometheus))
 
 
-def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
-    """Yield the policy's lines about preset, layout and signals. They set the keys `preset`, `scope` and `signals`."""
+def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
     layout = assessment.layout
     minor = minor_of(layout.version)
     adapted = f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else ""
@@ -61,10 +59,39 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
     yield "# The chart adds the layout's settings."
     if layout.name is Layout.ALONE:
         yield f"signals: {{source: none}}  # the layout {layout.name} measures no load"
+    else:
+        yield from scope_lines(layout)
+        source = _lines_without_prometheus(layout.signals) if layout.signals.url is None else ()
+        yield from nested("signals", [*source, *prometheus_lines(layout.signals, prometheus)])
+    yield "# enforce: [NAMESPACE]  # where Bayplan acts; until this or the chart's value says so, it only observes"
+    if layout.name is not Layout.ALONE:
+        if apart := sum(trouble.kind == "affinity" for trouble in assessment.misplaced):
+            yield f"rules: {{podAffinity: {{enabled: true}}}}  # for {format_count(apart, 'pod')} with broken affinity"
+        yield from nested("plan", [*_plan_lines(assessment)])
+    if layout.autoscalers.against_drains:
+        yield f"drains: {{enabled: false}}  # {NO_DRAINS}"
+    elif assessment.drains.saved:
+        pods = format_count(assessment.drains.saved, "pod")
+        yield f"drains: {{enabled: true}}  # spares {pods} downtime or a stuck drain; needs the drains' webhook"
+
+
+def _lines_without_prometheus(signals: SignalsChoice) -> Iterator[str]:
+    if signals.metrics_server:
+        yield f"# {printable(signals.why_kubelets)}, so load is read from metrics-server."
+        yield "source: metrics-server"
         return
-    yield from scope_lines(layout)
-    source = _lines_without_prometheus(layout.signals) if layout.signals.url is None else ()
-    yield from nested("signals", [*source, *prometheus_lines(layout.signals, prometheus)])
+    yield f"# {printable(signals.why_kubelets)}, so load is read from the kubelets."
+    if signals.certificates.signed is None:
+        yield "# If their certificates are self-signed, as on kubeadm and kind, that fails: install metrics-server."
+    yield "source: kubelet"
+
+
+def _plan_lines(assessment: Assessment) -> Iterator[str]:
+    if assessment.waiting:
+        yield f"trigger: scheduling-failure  # looks for room for {format_count(len(assessment.waiting), 'pod')}"
+    if (fewer := assessment.consolidation) is not None and fewer.moves:
+        gain = f"{format_count(len(fewer.nodes), 'node')} with {format_count(len(fewer.moves), 'move')}"
+        yield f"consolidation: {{mode: observe}}  # would free {gain}"
 
 
 def scope_lines(layout: LayoutChoice) -> Iterator[str]:
@@ -78,26 +105,6 @@ def may_act_already(assessment: Assessment) -> bool:
     """Return whether Bayplan is installed and may act. New values would replace its lists, and what limits them."""
     chosen = assessment.judged_by
     return chosen.policy.acts if chosen.installed else bool(chosen.installations)
-
-
-def gains_from_drains(assessment: Assessment) -> bool:
-    """Return whether help with drains is advised, which takes a line in the policy and a value of the chart."""
-    return (
-        assessment.drains is not None
-        and assessment.drains.saved > 0
-        and not assessment.layout.autoscalers.against_drains
-    )
-
-
-def _lines_without_prometheus(signals: SignalsChoice) -> Iterator[str]:
-    if signals.metrics_server:
-        yield f"# {printable(signals.why_kubelets)}, so load is read from metrics-server."
-        yield "source: metrics-server"
-        return
-    yield f"# {printable(signals.why_kubelets)}, so load is read from the kubelets."
-    if signals.certificates.signed is None:
-        yield "# If their certificates are self-signed, as on kubeadm and kind, that fails: install metrics-server."
-    yield "source: kubelet"
 
 
 def prometheus_lines(signals: SignalsChoice, given: Prometheus | None) -> list[str]:
@@ -126,10 +133,10 @@ def next_commands(assessment: Assessment, given: Invocation) -> list[str]:
     layout = assessment.layout
     chosen = assessment.judged_by
     namespace = given.namespace
-    flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
+    flags = [f"-f {shlex.quote(str(given.values))}", cluster_flags("--kube-context")]
     file = printable(str(given.values))
     upgrade = helm_command("upgrade", *flags, namespace=namespace)
-    before = [*_writing_values(given), *_opening_prometheus(layout, given), *_preparing(layout, given)]
+    before = [*_writing_values(given), *_opening_prometheus(layout), *_preparing(layout, namespace)]
     if may_act_already(assessment):  # pasted, it would empty `enforce`
         copying = f"# FIRST copy your own settings into {file}, with `enforce`; then run:"
         return [*before, copying, f"#   {upgrade}", *_scheduler_step(layout, given)]
@@ -150,12 +157,12 @@ def _writing_values(given: Invocation) -> Iterator[str]:
         registry = "REGISTRY" if given.lacks_registry else given.registry
         images = "" if registry is None else f" --registry {shlex.quote(registry)}"
         again = shlex.join(["bayplan", "assess", *given.arguments])
-        yield f"{again}{given.cluster_options()} --write-values {file}{images}"
+        yield f"{again}{cluster_flags()} --write-values {file}{images}"
     elif given.lacks_registry:
         yield f"# FIRST fill in image.registry in {printable(file)}, or no pod of Bayplan can start"
 
 
-def _opening_prometheus(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
+def _opening_prometheus(layout: LayoutChoice) -> Iterator[str]:
     """Print the commands as comments: they open a port, and the values work without them."""
     if layout.name is Layout.ALONE and not layout.signals.is_untrusted:
         return
@@ -165,22 +172,20 @@ def _opening_prometheus(layout: LayoutChoice, given: Invocation) -> Iterator[str
             yield f"# {purpose}, {barrier.remedy}:"
         for manifest in barrier.objects:
             as_json = json.dumps(manifest, separators=(",", ":"))
-            yield f"#   echo {shlex.quote(as_json)} | kubectl{given.cluster_options()} apply -f -"
+            yield f"#   echo {shlex.quote(as_json)} | kubectl{cluster_flags()} apply -f -"
 
 
-def _preparing(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
+def _preparing(layout: LayoutChoice, namespace: str) -> Iterator[str]:
     yield from (f"# {line}" for line in layout.platform.first)
     if layout.name is not Layout.HOST:
         return
-    kubectl = f"kubectl{given.cluster_options()}"
-    hosts = layout.platform.control_plane.hosts
-    if hosts.unlabelled:  # the extender's DaemonSet would get no pod there
-        words = shlex.join([*hosts.unlabelled, f"{CONTROL_PLANE_LABEL}="])
+    kubectl = f"kubectl{cluster_flags()}"
+    if unlabelled := layout.platform.control_plane.unlabelled_hosts:  # the extender's DaemonSet would get no pod there
+        words = shlex.join([*unlabelled, f"{CONTROL_PLANE_LABEL}="])
         yield f"{kubectl} label node {words}"
     if layout.platform.enforces_pod_security:  # which refuses the host's network
-        namespace = f"namespace {given.namespace}"
-        yield f"{kubectl} get {namespace} 2>/dev/null || {kubectl} create {namespace}"
-        yield f"{kubectl} label --overwrite {namespace} pod-security.kubernetes.io/enforce=privileged"
+        yield f"{kubectl} get namespace {namespace} 2>/dev/null || {kubectl} create namespace {namespace}"
+        yield f"{kubectl} label --overwrite namespace {namespace} pod-security.kubernetes.io/enforce=privileged"
 
 
 def _scheduler_step(layout: LayoutChoice, given: Invocation) -> Iterator[str]:

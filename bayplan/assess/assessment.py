@@ -1,16 +1,17 @@
 """Puts an assessment together."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from typing import Final
 
 import numpy as np
 
 from bayplan.assess.drains import DrainOutlook, preview_drains, with_missing_nodes
+from bayplan.assess.fitting.platforms import Layout
 from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
 from bayplan.assess.health import Health, check_health
-from bayplan.assess.layout import Layout, LayoutChoice, choose_layout
+from bayplan.assess.layout import LayoutChoice, choose_layout
 from bayplan.assess.mobility import Mobility, PodVerdicts
 from bayplan.assess.objectives import ServiceRow, list_services
 from bayplan.assess.pods import PodTrouble, find_misplaced, find_stuck, find_waiting
@@ -72,26 +73,26 @@ class Assessment:
     gain: Gain | None
     mobility: Mobility
     unknown: list[str]
-    consolidation: Consolidation | None = None
-    by_signals: bool = False
-    judged_by: ChosenPolicy = field(default_factory=default_choice)
-    estimated_for: ChosenPolicy | None = None
-    overloaded_now: list[Overload] | None = None
-    drains: DrainOutlook | None = None
-    layout: LayoutChoice = field(default_factory=LayoutChoice)
-    partial: str | None = None
-    health: Health = field(default_factory=Health)
-    workloads: Sequence[WorkloadRow] = ()
-    requests: Mapping[str, NodeRequests] = field(default_factory=dict)
-    price: float | None = None
-    knows_budgets: bool = True
-    missing_nodes: Sequence[str] = ()
-    unsized: int = 0
-    saving_doubt: str | None = None
-    input_doubt: str | None = None
-    has_bayplan: bool = False
-    services: Sequence[ServiceRow] = ()
-    other_obstacles: Mapping[str, str] = field(default_factory=dict)
+    consolidation: Consolidation | None
+    by_signals: bool
+    judged_by: ChosenPolicy
+    estimated_for: ChosenPolicy | None
+    overloaded_now: list[Overload] | None
+    drains: DrainOutlook
+    layout: LayoutChoice
+    partial: str | None
+    health: Health
+    workloads: Sequence[WorkloadRow]
+    requests: Mapping[str, NodeRequests]
+    price: float | None
+    knows_budgets: bool
+    missing_nodes: Sequence[str]
+    unsized: int
+    saving_doubt: str | None
+    input_doubt: str | None
+    has_bayplan: bool
+    services: Sequence[ServiceRow]
+    other_obstacles: Mapping[str, str]
 
     @property
     def lacks(self) -> str | None:
@@ -170,13 +171,12 @@ class _Assessor:
     def assess(self, past: float) -> Assessment:
         inputs = self._inputs
         cluster = self._cluster
-        has_all_pods = not self._inputs.partial
         use = self._read_nodes(past)
         with progress("checking the pods"):
             # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
             misplaced = [*find_misplaced(cluster, has_all_pods=self._knows_room)] if inputs.has_nodes else []
             mobility = self._verdicts.count()
-            drains = self._preview_drains()
+            drains = preview_drains(inputs, self._policy, namespace=self._namespace, provider=self._layout.managed_by)
         overloads = find_overloads(use) if use.step or inputs.overloaded_now is None else [*inputs.overloaded_now]
         estimated_for = self._chosen if _is_modelled(self._policy) else default_choice()
         gain = None
@@ -225,7 +225,7 @@ class _Assessor:
             partial=inputs.partial,
             health=check_health(cluster),
             workloads=with_objectives(table.rows(self._workloads, samples), services),
-            requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=has_all_pods),
+            requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=not inputs.partial),
             other_obstacles=self._describe_other_obstacles(fewer) if fewer else {},
             has_bayplan=self._has_bayplan(),
             services=services,
@@ -245,16 +245,6 @@ class _Assessor:
         if self._chosen.installed or self._chosen.installations:
             return True
         return any(map(is_own_descheduler, self._cluster.pods.values()))
-
-    def _preview_drains(self) -> DrainOutlook:
-        return preview_drains(
-            self._cluster,
-            self._policy,
-            namespace=self._namespace,
-            has_nodes=self._inputs.has_nodes,
-            has_all_pods=not self._inputs.partial,
-            provider=self._layout.managed_by,
-        )
 
     def _judge_pods(self, chosen: ChosenPolicy) -> PodVerdicts:
         layout = self._layout

@@ -6,7 +6,6 @@ import re
 import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
-from dataclasses import replace
 from itertools import count
 from pathlib import Path
 from typing import Final, Literal, TypedDict
@@ -14,36 +13,34 @@ from typing import Final, Literal, TypedDict
 import click
 from click.core import ParameterSource
 
-from bayplan.assess.advice import Invocation, next_commands
+from bayplan.assess.advice import Invocation, next_commands, write_policy_text
 from bayplan.assess.assessment import Assessment, assess_cluster
 from bayplan.assess.export import as_csv, as_json
+from bayplan.assess.fitting.platforms import Layout
 from bayplan.assess.images import how_to_push
 from bayplan.assess.installation import with_installation
-from bayplan.assess.layout import Layout
-from bayplan.assess.policy_text import write_policy_text
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.assess.values_text import is_unedited, write_values_text
-from bayplan.cluster.access import ClusterAccess, cluster_connection
-from bayplan.cluster.policy_choice import ChosenPolicy, Origin, given_policy
-from bayplan.examples import examples
+from bayplan.cluster.access import cluster_connection
+from bayplan.cluster.policy_choice import ChosenPolicy, Origin, default_choice, given_policy
 from bayplan.exits import Exit
 from bayplan.fewer_nodes.search import DEFAULT_PAST_DAYS
-from bayplan.gathering.inputs import AssessInputs
-from bayplan.gathering.live_inputs import with_server_version
-from bayplan.gathering.reading import read_cluster, read_files, with_saved_installations
-from bayplan.helm import VALUES_FILE, own_kubeconfig
+from bayplan.gathering.inputs import AssessInputs, read_saved
+from bayplan.gathering.reading import read_cluster, with_saved_installations
+from bayplan.helm import VALUES_FILE, cluster_flags
 from bayplan.options import (
     DEFAULT_NAMESPACE,
     POLICY_NAME,
     check_whole,
     checked_prometheus_url,
     duration,
+    examples,
     html_option,
     in_writable_folder,
-    kube_context,
-    kubeconfig_unless_files_option,
+    kubeconfig_option,
     namespace_option,
+    output_formats,
     refuse_overwriting,
     whole_option,
 )
@@ -117,16 +114,9 @@ def _registry(_context: click.Context, _option: click.Parameter, value: str | No
 )
 @whole_option
 @html_option
-@kubeconfig_unless_files_option
+@kubeconfig_option
 @namespace_option
-@click.option(
-    "--output",
-    "-o",
-    type=click.Choice(["table", "json", "csv"], case_sensitive=False),
-    default="table",
-    show_default=True,
-    help="Output format. csv has a row for each workload.",
-)
+@output_formats("table", "json", "csv", remark="csv has a row for each workload.")
 def assess(  # noqa: PLR0913  # one argument an option, as click has it
     files: Sequence[Path],
     *,
@@ -159,18 +149,31 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
             f"expected a --past of at most {duration_text(_LONGEST_PAST)}, got {duration_text(past)}"
         )
     check_whole(whole=whole, live=not files)
-    _check_files(write_values, html)
+    if write_values is not None:
+        _refuse_edited(write_values)
+        if html is not None and write_values.resolve() == html.resolve():
+            raise click.UsageError(
+                f"expected different files for --write-values and --html, got {write_values} for both"
+            )
     refuse_overwriting(html, inputs=(*files, kubeconfig, policy_name))
     prometheus = _given_prometheus(prometheus_url, cloud_auth)
     logging.getLogger().addHandler(logging.NullHandler())  # the assessment says what could not be read
     given = None if policy_name is None else given_policy(policy_name)
     with ExitStack() as stack:
-        whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
-        inputs, chosen = _read(files, whence, stack, prometheus=prometheus, given=given, whole=whole)
+        try:
+            if files:
+                inputs, chosen = _read_files(files, stack, prometheus=prometheus, given=given, whole=whole)
+            else:
+                api = stack.enter_context(cluster_connection(kubeconfig))
+                inputs, chosen = read_cluster(api, stack, namespace=namespace, given=given, prometheus=prometheus)
+                inputs = with_installation(inputs, api, chosen, namespace=namespace)
+        except QueryError as error:
+            raise _NoPrometheus(f"--prometheus-url cannot be used: {error}") from error
         asked = None if layout is None else Layout(layout)
         assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked)
-    invocation = replace(
-        _invocation(files, prometheus, past=past, layout=layout, namespace=namespace),
+    invocation = Invocation(
+        arguments=_repeated_arguments(files, prometheus, past=past, layout=layout, namespace=namespace),
+        namespace=namespace,
         registry=registry,
         values=write_values or _free_values_file(),
         wrote_values=write_values is not None and not assessment.layout.obstacle,
@@ -191,14 +194,6 @@ def _given_prometheus(url: str | None, cloud_auth: str | None) -> Prometheus | N
 def _refuse_edited(values: Path) -> None:
     if values.is_file() and not is_unedited(values):
         raise click.UsageError(f"{values} exists and may hold your changes; remove it or choose another file")
-
-
-def _check_files(values: Path | None, html: Path | None) -> None:
-    if values is None:
-        return
-    _refuse_edited(values)
-    if html is not None and values.resolve() == html.resolve():
-        raise click.UsageError(f"expected different files for --write-values and --html, got {values} for both")
 
 
 def _free_values_file() -> Path:
@@ -262,32 +257,16 @@ def _print(assessment: Assessment, output: str, advice: _Advice, *, wrote_values
         echo(*screen_lines(assessment, advice["commands"], wrote_values=wrote_values))
 
 
-def _read(
-    files: Sequence[Path],
-    whence: ClusterAccess,
-    stack: ExitStack,
-    *,
-    prometheus: Prometheus | None,
-    given: ChosenPolicy | None,
-    whole: bool,
+def _read_files(
+    files: Sequence[Path], stack: ExitStack, *, prometheus: Prometheus | None, given: ChosenPolicy | None, whole: bool
 ) -> tuple[AssessInputs, ChosenPolicy]:
-    """Read the files or the cluster, and choose the policy to judge it by."""
-    try:
-        if files:
-            paths = [_STANDARD_INPUT if str(file) == "-" else file for file in files]
-            inputs, chosen = read_files(paths, stack, given=given, prometheus=prometheus, whole=whole)
-            chosen = with_saved_installations(chosen, inputs)
-            if chosen.installations and given is None:
-                unused = f"the policy of the installation in {name_some(chosen.installations)}"
-                echo(f"warning: files are judged by a preset, not {unused}; pass that with --policy", err=True)
-            return inputs, chosen
-        api = stack.enter_context(cluster_connection(whence.kubeconfig))
-        namespace = whence.namespace
-        inputs, chosen = read_cluster(api, stack, namespace=namespace, given=given, prometheus=prometheus)
-        inputs = with_server_version(inputs, api)
-    except QueryError as error:
-        raise _NoPrometheus(f"--prometheus-url cannot be used: {error}") from error
-    return with_installation(inputs, api, chosen, namespace=namespace) if chosen.installed else inputs, chosen
+    paths = [_STANDARD_INPUT if str(file) == "-" else file for file in files]
+    inputs = read_saved(paths, stack, prometheus=prometheus, whole=whole)
+    chosen = with_saved_installations(given or default_choice(), inputs)
+    if chosen.installations and given is None:
+        unused = f"the policy of the installation in {name_some(chosen.installations)}"
+        echo(f"warning: files are judged by a preset, not {unused}; pass that with --policy", err=True)
+    return inputs, chosen
 
 
 def _looking_commands(assessment: Assessment, given: Invocation) -> list[str]:
@@ -295,17 +274,17 @@ def _looking_commands(assessment: Assessment, given: Invocation) -> list[str]:
     chosen = assessment.judged_by
     namespace = given.namespace
     if not chosen.installed and namespace not in chosen.installations:
-        return [f"bayplan assess{given.cluster_options()} -n {other}" for other in chosen.installations]
+        return [f"bayplan assess{cluster_flags()} -n {other}" for other in chosen.installations]
     if given.wrote_values:
         return []
-    options = given.cluster_options() + (f" -n {namespace}" if namespace != DEFAULT_NAMESPACE else "")
+    options = cluster_flags() + (f" -n {namespace}" if namespace != DEFAULT_NAMESPACE else "")
     nodes = [shlex.quote(overload.node) for overload in assessment.overloaded_now or assessment.overloads][:1]
     return [f"bayplan status{options}", *(f"bayplan explain node {node}{options}" for node in nodes)]
 
 
-def _invocation(
+def _repeated_arguments(
     files: Sequence[Path], prometheus: Prometheus | None, *, past: float, layout: str | None, namespace: str
-) -> Invocation:
+) -> list[str]:
     def typed(name: str) -> bool:
         return click.get_current_context().get_parameter_source(name) is ParameterSource.COMMANDLINE
 
@@ -316,4 +295,4 @@ def _invocation(
     if prometheus is not None:
         arguments += ["--prometheus-url", prometheus.url]
         arguments += ["--cloud-auth", prometheus.cloud_auth] if prometheus.cloud_auth else []
-    return Invocation(arguments=arguments, kubeconfig=own_kubeconfig(), context=kube_context(), namespace=namespace)
+    return arguments

@@ -7,10 +7,11 @@ quotas are not checked.
 
 from collections import Counter
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import cache
 from typing import Final
 
 from bayplan.cluster.providers import is_replaced_first
+from bayplan.gathering.inputs import AssessInputs
 from bayplan.gathering.reading import is_own_descheduler
 from policies.drains.added_nodes import AddedNodes
 from policies.drains.eligibility import find_drain_halt, why_out_of_scope
@@ -57,19 +58,12 @@ class DrainOutlook:
         return self.with_drains[Outcome.SURGES]
 
 
-def preview_drains(
-    cluster: Cluster, policy: Policy, *, namespace: str, has_nodes: bool, has_all_pods: bool, provider: str | None
-) -> DrainOutlook:
+def preview_drains(inputs: AssessInputs, policy: Policy, *, namespace: str, provider: str | None) -> DrainOutlook:
     """Preview the drain of every node. A replacement is taken to fit unless the input shows otherwise."""
-    saved = cluster
-    cluster = with_missing_nodes(cluster) if has_nodes else cluster
-    lacks_nodes = cluster is not saved
+    cluster = with_missing_nodes(inputs.cluster) if inputs.has_nodes else inputs.cluster
     context = preview_context(cluster, policy, observing=True, own_namespace=namespace)
-    under = partial(
-        _Upgrade, provider=provider, has_nodes=has_nodes, lacks_nodes=lacks_nodes, has_all_pods=has_all_pods
-    )
-    upgrade = under(context)
-    if_named = cache(lambda: under(_naming_every_namespace(context)))
+    upgrade = _Upgrade(context, inputs, provider)
+    if_named = cache(lambda: _Upgrade(_naming_every_namespace(context), inputs, provider))
     held = Counter[Outcome]()
     plain = Counter[Outcome]()
     harmed = []
@@ -120,14 +114,12 @@ def with_missing_nodes(cluster: Cluster) -> Cluster:
 class _Upgrade:
     """Previews a pod's drain with the room that an upgrade would have."""
 
-    def __init__(
-        self, context: EvictionContext, provider: str | None, *, has_nodes: bool, lacks_nodes: bool, has_all_pods: bool
-    ) -> None:
+    def __init__(self, context: EvictionContext, inputs: AssessInputs, provider: str | None) -> None:
         self._provider = provider
-        self._has_nodes = has_nodes
-        self._lacks_nodes = lacks_nodes
-        self._is_whole = has_all_pods and not lacks_nodes
-        unseen = () if has_all_pods else _with_unseen_siblings(context)
+        self._has_nodes = inputs.has_nodes
+        self._lacks_nodes = len(context.cluster.nodes) > len(inputs.cluster.nodes)
+        self._is_whole = not inputs.partial and not self._lacks_nodes
+        unseen = _with_unseen_siblings(context) if inputs.partial else ()
         today = context.new_occupancy()
         self._trusting = DrainPreviewer(context, siblings_unknown=unseen)
         self._checking = DrainPreviewer(context, occupancy=today, siblings_unknown=unseen)

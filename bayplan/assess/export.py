@@ -100,7 +100,7 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str], values:
         "mobility": _members(assessment.mobility),
         "workloads": [{name: read(row) for name, read in _COLUMNS.items()} for row in assessment.workloads],
         "consolidation": assessment.consolidation and consolidation_as_dict(assessment.consolidation),
-        "drains": assessment.drains and _members(assessment.drains),
+        "drains": _members(assessment.drains),
         "schedulers": [scheduler.as_json() for scheduler in assessment.layout.schedulers],
         "layout": assessment.layout.as_json(),
         "unknown": assessment.unknown,

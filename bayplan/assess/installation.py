@@ -28,9 +28,11 @@ def with_installation(inputs: AssessInputs, api: KubeClient, chosen: ChosenPolic
     """Add what `bayplan status` and `bayplan explain` go by, so that all three agree."""
     policy = chosen.policy
     cluster = inputs.cluster
-    if policy.signals.source == "none" or not policy.signals.resources:
+    if not chosen.installed or policy.signals.source == "none" or not policy.signals.resources:
         return inputs
-    inputs = _with_reported_services(inputs, api, chosen, namespace)
+    known, misses = read_services(api, namespace, policy_hash=chosen.loaded.hash, at=cluster.now)
+    requests = {name: miss.request for name, miss in misses.items() if miss.request}
+    inputs = replace(inputs, reported_services=known, reported_requests=requests)
     load = _read_load(api, namespace)
     if load is None or not load["measured"]:
         return replace(
@@ -55,14 +57,6 @@ def _read_load(api: KubeClient, namespace: str) -> Json | None:
             raise
         except ApiError, MalformedObject, LoadUnreadableError, NoInstalledPolicy, BadPolicy:
             return None
-
-
-def _with_reported_services(
-    inputs: AssessInputs, api: KubeClient, chosen: ChosenPolicy, namespace: str
-) -> AssessInputs:
-    known, misses = read_services(api, namespace, policy_hash=chosen.loaded.hash, at=inputs.cluster.now)
-    requests = {name: miss.request for name, miss in misses.items() if miss.request}
-    return replace(inputs, reported_services=known, reported_requests=requests)
 
 
 def _with_measurements(inputs: AssessInputs, api: KubeClient, policy: Policy, namespace: str) -> AssessInputs:

@@ -7,21 +7,20 @@ that could go show what another layout would do.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from enum import StrEnum
 from typing import Any, Final
 
 from bayplan.assess.fitting.autoscalers import AutoscalerAdvice, advise_on_autoscalers
-from bayplan.assess.fitting.chart_value import ChartValue
+from bayplan.assess.fitting.control_plane import CONTROL_PLANE_LABEL
 from bayplan.assess.fitting.distribution import (
     OPENSHIFT_DNS_PORT,
+    ChartValue,
     chart_values,
     find_version,
     is_openshift,
     minor_of,
     why_not_installable,
 )
-from bayplan.assess.fitting.hosts import CONTROL_PLANE_LABEL
-from bayplan.assess.fitting.platforms import NEEDS_A_KUBELET, Part, Platform, find_platform
+from bayplan.assess.fitting.platforms import NEEDS_A_KUBELET, Layout, Platform, find_platform
 from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
 from bayplan.assess.own_scheduler import SchedulerFile, scheduler_files, scheduler_warnings
 from bayplan.cluster.providers import ENROLS_FROM, SUPPORTED, find_provider, runs_own_scheduler
@@ -45,23 +44,6 @@ STEERED_BY_DEFAULT: Final = (DEFAULT_SCHEDULER, GKE_SCHEDULER)
 _FARGATE_SCHEDULER: Final = "fargate-scheduler"
 _NEEDS_TRUST: Final = "load needs a Prometheus, metrics-server or signed kubelet certificates"
 _MOST_ON_AUTOSCALERS: Final = 2  # remarks on the screen; JSON has all
-
-
-class Layout(StrEnum):
-    """The layouts that are advised. `service` takes a ClusterIP and certificates, so it is left to the guide."""
-
-    WEBHOOK = "webhook"
-    BASE = "base"
-    HOST = "control-plane-host"
-    ALONE = "descheduler"
-
-    @property
-    def has_extender(self) -> bool:
-        """Whether a scheduler calls the extender."""
-        return self in {Layout.BASE, Layout.HOST}
-
-
-_PARTS: Final = {Layout.WEBHOOK: Part.WEBHOOK, Layout.BASE: Part.SECOND_SCHEDULER, Layout.HOST: Part.HOST_EXTENDER}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -127,7 +109,7 @@ def choose_layout(
         why = f"you asked for {asked}, but {_NEEDS_TRUST}"
     elif asked:
         name, why = asked, "you asked for it"
-    obstacle = too_old or (platform.refused.get(_PARTS[name]) if name in _PARTS else None)
+    obstacle = too_old or platform.refused.get(name)
     fixed = {Layout.BASE: [DEFAULT_SCHEDULER, SECOND_SCHEDULER], Layout.HOST: [DEFAULT_SCHEDULER]}
     served = fixed.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(scheduler.name for scheduler in moving)))]
     choice = LayoutChoice(
@@ -179,7 +161,7 @@ def _first_that_suits(platform: Platform, ranked: Sequence[tuple[Layout, str]]) 
     """If the platform rules out a better layout, that is the reason for the choice."""
     passed_over = ""
     for name, why in ranked:
-        if (against := platform.against(_PARTS.get(name))) is None:
+        if (against := platform.against(name)) is None:
             return name, passed_over or why
         passed_over = against
     return Layout.ALONE, passed_over
@@ -211,10 +193,11 @@ def _rank(inputs: AssessInputs, moving: Sequence[FoundScheduler], signals: Signa
 
 def _warnings(choice: LayoutChoice, inputs: AssessInputs, moving: Sequence[FoundScheduler]) -> Iterator[str]:
     name = choice.name
-    if against := choice.platform.against(_PARTS.get(name)):
+    if against := choice.platform.against(name):
         yield against
     if name is Layout.ALONE:
-        has_other = not (choice.signals.is_untrusted or all(map(choice.platform.against, Part)))
+        others = (layout for layout in Layout if layout is not Layout.ALONE)
+        has_other = not (choice.signals.is_untrusted or all(map(choice.platform.against, others)))
         alternative = ": moves for load and emptying nodes need another layout" if has_other else ""
         yield f"it only fixes placement and cleans up{alternative}"
     elif _lacks_signals(inputs, choice.signals):
@@ -266,7 +249,7 @@ def _host_warnings(choice: LayoutChoice) -> Iterator[str]:
     if choice.managed_by:
         yield f"{choice.managed_by} does not let you configure its kube-scheduler"
     yield from scheduler_warnings(choice.scheduler_files)
-    if not choice.platform.control_plane.hosts.names:
+    if not choice.platform.control_plane.hosts:
         yield f"no node was found to run kube-scheduler: give those that do the label {CONTROL_PLANE_LABEL}="
         yield f"if kube-scheduler runs on no node, {NEEDS_A_KUBELET}"
     if choice.signals.url is not None and not choice.signals.access.admits_hosts:

@@ -4,26 +4,26 @@ Pods are judged as for a single move, and only by what blocks them for good. So 
 one that may move, unlike in `bayplan explain`. Plans and consolidation go by `plan.eviction`, and may move more pods.
 """
 
-from collections import defaultdict
-from collections.abc import Container, Iterator, Mapping
-from dataclasses import dataclass
+from collections import Counter, defaultdict
+from collections.abc import Container, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final
 
-from bayplan.assess.releases import Release, find_releases
 from bayplan.mobility import hold_reasons
 from bayplan.mobility.ways_out import OVERRIDABLE, WayOut, find_dead_end, find_way_out, or_by_namespace
 from policies.consolidation.immovable import goes_with_node
 from policies.eviction.checks.cluster import READABLE
 from policies.eviction.checks.node_traffic import NODE_TRAFFIC
 from policies.eviction.checks.order import NEEDS_SURGE, Trait, checks_with, under_plan
-from policies.eviction.checks.storage import LOCAL_STORAGE
+from policies.eviction.checks.storage import LOCAL_STORAGE, kept_volumes
 from policies.eviction.checks.versions import FLOATING_TAG
 from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.remedies import with_namespaces_opted_in
 from policies.explain.evaluation import lasting_refusals
 from policies.model.policy import Policy
+from policies.rules.registry import typical_candidate
 from policies.scope import is_fargate
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
@@ -31,6 +31,7 @@ from policies.values.pods import Pod, live_pods
 from policies.values.recent_cpu import assume_steady
 
 _ADVISE_AN_OVERRIDE: Final = (LOCAL_STORAGE, WORK_IN_PROGRESS, FLOATING_TAG, NODE_TRAFFIC)
+_RELEASES: Final = (("injected",), ("memory",), ("injected", "memory"))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -46,6 +47,19 @@ class ProtectedPods:
     example: str
     remedy: str | None
     names: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Release:
+    """The pods that switches of `eviction.discardEmptyDirs` would free, and the volumes lost, the commonest first."""
+
+    settings: tuple[str, ...]
+    pods: int
+    names: tuple[str, ...]
+    volumes: tuple[str, ...]
+
+    def __str__(self) -> str:
+        return f"discardEmptyDirs: {{{', '.join(f'{name}: true' for name in self.settings)}}}"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -165,6 +179,31 @@ class PodVerdicts:
         ]
         groups.sort(key=lambda group: (-group.pods, group.remedy is None, group.reason))
         with_volumes = [pod for pod, refusal in self.held if refusal.check == LOCAL_STORAGE]
-        releases = find_releases([pod for pod in with_volumes if not self._refusal_by_layout(pod)], self.context)
+        releases = _find_releases([pod for pod in with_volumes if not self._refusal_by_layout(pod)], self.context)
         movable = len(self.movable)
         return Mobility(pods=movable + len(self.held), movable=movable, holds=tuple(groups), releases=tuple(releases))
+
+
+def _find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Release]:
+    """Yield each switch that frees some of these pods from every check, and both if they free more than either."""
+    candidates = [typical_candidate(pod, context) for pod in held]
+    most = 0
+    for settings in _RELEASES:
+        changed = _with_released(context, settings)
+        # Asking all safety checks is slow, and needless for a pod that still has volumes to lose.
+        without_volumes = [candidate.pod for candidate in candidates if not kept_volumes(candidate, changed)]
+        freed = [pod for pod in without_volumes if next(lasting_refusals(pod, changed), None) is None]
+        if len(freed) > (most if len(settings) > 1 else 0):
+            lost = Counter(name for pod in freed for name in kept_volumes(typical_candidate(pod, context), context))
+            volumes = tuple(sorted(lost, key=lambda name: (-lost[name], name)))
+            yield Release(settings=settings, pods=len(freed), names=tuple(sorted(map(str, freed))), volumes=volumes)
+        most = max(most, len(freed))
+
+
+def _with_released(context: EvictionContext, settings: Sequence[str]) -> EvictionContext:
+    """Return a context whose policy has these switches of `eviction.discardEmptyDirs` on."""
+    policy = context.policy
+    before = policy.eviction.discard_empty_dirs
+    discarded = before.model_copy(update=dict.fromkeys(settings, True))
+    eviction = policy.eviction.model_copy(update={"discard_empty_dirs": discarded})
+    return replace(context, policy=policy.model_copy(update={"eviction": eviction}))

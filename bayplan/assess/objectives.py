@@ -1,6 +1,5 @@
 """Lists the services that have a latency objective: whether it can be measured, and if a higher request may help."""
 
-from collections.abc import Collection
 from contextlib import closing
 from dataclasses import dataclass, replace
 from typing import Any
@@ -10,7 +9,6 @@ from bayplan.objectives.autoscalers import hpa_finder
 from bayplan.objectives.probes import ObjectiveProbes, probe_objectives
 from policies.explain.higher_request import HigherRequest, advise_requests
 from policies.model.policy import Policy, with_prometheus, with_rate_windows
-from policies.objectives.latency_objectives import WorkloadObjectives
 from policies.rules.analysis import analyse_signals, lasting_misses, with_pod_use
 from policies.rules.objectives.cpu_wait import limited_misses
 from policies.values.cluster import Cluster
@@ -82,7 +80,9 @@ def _read_advice(probes: ObjectiveProbes, cluster: Cluster, source: QuerySource)
     nodes = {pod.node for objective in workload_objectives.values() for pod in objective.pods.values()}
     part = replace(cluster, nodes={name: node for name, node in cluster.nodes.items() if name in nodes})
     pods = {name for objective in workload_objectives.values() for name in objective.pods}
-    with closing(_open_reader(policy, part, source, workload_objectives=workload_objectives, pods=pods)) as reader:
+    inventory = Inventory(nodes=part.nodes, pods=pods, workload_objectives=workload_objectives)
+    runner = NarrowedQueryRunner(policy, inventory, residents=pods, replicas=pods)
+    with closing(PrometheusReader(policy, source, lambda: inventory, asker=runner)) as reader:
         history = reader.history(cluster.now, span=policy.history_span)
         policy = with_rate_windows(policy, history.rate_windows)
         seen = analyse_signals(part, history, records=(), policy=policy)
@@ -94,16 +94,3 @@ def _read_advice(probes: ObjectiveProbes, cluster: Cluster, source: QuerySource)
             pod_pressure=reader.pod_pressure(cluster.now, span=policy.debounce, limited=limited_misses(seen)),
         )
     return advise_requests(seen, cluster)
-
-
-def _open_reader(
-    policy: Policy,
-    cluster: Cluster,
-    source: QuerySource,
-    *,
-    workload_objectives: WorkloadObjectives,
-    pods: Collection[str],
-) -> PrometheusReader:
-    inventory = Inventory(nodes=cluster.nodes, pods=pods, workload_objectives=workload_objectives)
-    runner = NarrowedQueryRunner(policy, inventory, residents=pods, replicas=pods)
-    return PrometheusReader(policy, source, lambda: inventory, asker=runner)

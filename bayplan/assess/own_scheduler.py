@@ -96,18 +96,15 @@ def scheduler_files(control_plane: ControlPlane, *, all_nodes: bool) -> list[Sch
 
     With `all_nodes`, kube-scheduler weighs every node for each pod in place of its default sample.
     """
-    files = _files_by_flags(control_plane)
-    if all_nodes:
-        return [replace(file, text=file.text + _ALL_NODES) for file in files]
-    return files
-
-
-def _files_by_flags(control_plane: ControlPlane) -> list[SchedulerFile]:
     flags = control_plane.scheduler_flags
     hosts_by_file = group_by(flags, lambda host: _file_for(flags[host], control_plane.distribution))
     if len(hosts_by_file) > 1:
-        return [replace(file, hosts=hosts) for file, hosts in hosts_by_file.items()]
-    return [*hosts_by_file] or [_file_for(Flags(), control_plane.distribution)]
+        files = [replace(file, hosts=hosts) for file, hosts in hosts_by_file.items()]
+    else:
+        files = [*hosts_by_file] or [_file_for(Flags(), control_plane.distribution)]
+    if all_nodes:
+        return [replace(file, text=file.text + _ALL_NODES) for file in files]
+    return files
 
 
 def scheduler_warnings(files: Sequence[SchedulerFile]) -> Iterator[str]:

@@ -11,8 +11,7 @@ from bayplan.assess.html.workload_table import render_workload_table
 from bayplan.assess.outline import outline, steps_title
 from bayplan.assess.summary import summarise
 from bayplan.assess.wording import Detail, Section, alerts, describe_source
-from bayplan.html.document import render_cards, render_file
-from bayplan.html.markup import bar, prose, text
+from bayplan.html.document import bar, prose, render_cards, render_file, text
 from bayplan.shipped import locate_files
 from policies.totals.wording import in_node_hours
 

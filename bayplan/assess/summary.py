@@ -12,7 +12,7 @@ import numpy as np
 
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.drains import HARMS
-from bayplan.assess.layout import Layout
+from bayplan.assess.fitting.platforms import Layout
 from bayplan.assess.workloads import Method, WorkloadRow
 from bayplan.gathering.overload import nodes_ever_overloaded
 from policies.consolidation.pins import UNMEASURED
@@ -241,7 +241,7 @@ def _upgrades(assessment: Assessment) -> Statement:
         gist, ending = _why_none_is_saved(harmed)
         is_open = gist == NO_GAIN and (today[Outcome.UNKNOWN] or assessment.partial)
         return Statement(NOT_KNOWN if is_open else gist, f"{upgrade} would {harms}; {ending}.")
-    if assessment.drains is not None and assessment.drains.why_off is None:
+    if assessment.drains.why_off is None:
         upgrade = f"Without Bayplan, {upgrade[0].lower()}{upgrade[1:]}"
     is_room_unchecked = assessment.partial or not assessment.has_nodes
     most = "up to " if is_room_unchecked else ""

@@ -15,10 +15,10 @@ import yaml
 
 from bayplan.assess.advice import NO_DRAINS, may_act_already, prometheus_lines, scope_lines
 from bayplan.assess.assessment import Assessment
-from bayplan.assess.fitting.chart_value import ChartValue
+from bayplan.assess.fitting.distribution import ChartValue
+from bayplan.assess.fitting.platforms import Layout
 from bayplan.assess.fitting.series import nested
 from bayplan.assess.fitting.signals import SignalsChoice
-from bayplan.assess.layout import Layout
 from bayplan.helm import is_published
 from policies.model.presets import DEFAULT_PRESET
 from policies.model.signals import Prometheus
@@ -82,7 +82,9 @@ def _assessed_lines(assessment: Assessment, prometheus: Prometheus | None) -> It
     layout = assessment.layout
     if layout.name is not Layout.ALONE:
         yield from scope_lines(layout)
-        yield from _signal_lines(layout.signals, prometheus)
+        signals = layout.signals
+        source = [_line("source", "metrics-server", _why_not_prometheus(signals))] if signals.metrics_server else []
+        yield from nested("signals", [*source, *prometheus_lines(signals, prometheus)])
     if layout.autoscalers.against_drains:
         yield _line("drains", {"enabled": False}, NO_DRAINS)
 
@@ -96,11 +98,6 @@ def _why_kubelets(signals: SignalsChoice) -> str:
 
 def _why_not_prometheus(signals: SignalsChoice) -> str:
     return signals.why_kubelets[0].lower() + signals.why_kubelets[1:]
-
-
-def _signal_lines(signals: SignalsChoice, given: Prometheus | None) -> list[str]:
-    source = [_line("source", "metrics-server", _why_not_prometheus(signals))] if signals.metrics_server else []
-    return nested("signals", [*source, *prometheus_lines(signals, given)])
 
 
 def _line(key: str, value: object, reason: str) -> str:

@@ -11,10 +11,9 @@ from bayplan.assess.assessment import Assessment
 from bayplan.assess.drains import DrainOutlook
 from bayplan.assess.gain import Gain
 from bayplan.assess.health import NOT_READY, Health
-from bayplan.assess.mobility import ProtectedPods
+from bayplan.assess.mobility import ProtectedPods, Release
 from bayplan.assess.objectives import ServiceRow
 from bayplan.assess.pods import PodTrouble
-from bayplan.assess.releases import Release
 from bayplan.assess.summary import describe_basis, why_gain_is_open
 from bayplan.assess.workloads import WorkloadRow
 from bayplan.fewer_nodes.wording import describe_gain, headline, pins_by_check
@@ -100,34 +99,29 @@ def _outage(health: Health) -> Iterator[Section]:
         yield Section(", ".join(states), _troubles(health.pods))
 
 
-def sections(assessment: Assessment) -> list[Section]:
-    """Return what there is to say, with all details."""
+def sections(assessment: Assessment) -> Iterator[Section]:
+    """Yield what there is to say, with all details."""
+    yield _overloads(assessment)
+    yield from _requests(assessment)
+    yield from _services(assessment.services)
+    yield from _pods(assessment)
+    if assessment.gain and not why_gain_is_open(assessment):
+        yield Section(_estimate(assessment.gain, recorded=assessment.basis == "prometheus"), is_gain=True)
     mobility = assessment.mobility
-    gain = assessment.gain
-    drains = assessment.drains
-    movable = f"{mobility.movable} of {format_count(mobility.pods, 'Ready pod')} may move under {assessment.judged_by}"
-    return [
-        _overloads(assessment),
-        *_requests(assessment),
-        *_services(assessment.services),
-        *_pods(assessment),
-        *(
-            [Section(_estimate(gain, recorded=assessment.basis == "prometheus"), is_gain=True)]
-            if gain and not why_gain_is_open(assessment)
-            else []
-        ),
-        *([Section(f"{movable}, DaemonSets aside", [*map(_protected_pods, mobility.holds)])] if mobility.pods else []),
-        *([_releases(mobility.releases)] if mobility.releases else []),
-        *_losses(assessment.workloads),
-        *_reviews(assessment.workloads),
-        *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
-        *([_drains(drains, assessment)] if drains and assessment.pods else []),
-        *(
-            [Section("Not known", [Detail("", unknown) for unknown in assessment.unknown])]
-            if assessment.unknown
-            else []
-        ),
-    ]
+    if mobility.pods:
+        movable = f"{mobility.movable} of {format_count(mobility.pods, 'Ready pod')} may move"
+        holds = [*map(_protected_pods, mobility.holds)]
+        yield Section(f"{movable} under {assessment.judged_by}, DaemonSets aside", holds)
+    if mobility.releases:
+        yield _releases(mobility.releases)
+    yield from _losses(assessment.workloads)
+    yield from _reviews(assessment.workloads)
+    if assessment.consolidation:
+        yield _fewer_nodes(assessment.consolidation, assessment)
+    if assessment.pods:
+        yield _drains(assessment.drains, assessment)
+    if assessment.unknown:
+        yield Section("Not known", [Detail("", unknown) for unknown in assessment.unknown])
 
 
 def moment(seconds: float) -> str:
@@ -348,10 +342,8 @@ def _reviews(rows: Sequence[WorkloadRow]) -> Iterator[Section]:
 
 def _releases(releases: Sequence[Release]) -> Section:
     ranked = sorted(releases, key=lambda release: -release.pods)
-    details = [Detail(f"eviction.{release}", f" {_effect(release)}") for release in ranked]
+    details = []
+    for release in ranked:
+        effect = f"frees {format_count(release.pods, 'pod')}, and discards {name_some(release.volumes)}"
+        details.append(Detail(f"eviction.{release}", f" {effect}"))
     return Section(f"{format_count(ranked[0].pods, 'more pod')} could move if you release more emptyDirs", details)
-
-
-def _effect(release: Release) -> str:
-    """Say how many pods a setting would free, and which volumes their moves would discard."""
-    return f"frees {format_count(release.pods, 'pod')}, and discards {name_some(release.volumes)}"

@@ -15,11 +15,7 @@ from bayplan.cluster.signals import (
     read_measurements,
 )
 from bayplan.exits import EXPIRED_HINT, ClusterUnreachable, require_listed
-from bayplan.options import (
-    default_kubeconfig_path,
-    in_pod,
-    kube_context,
-)
+from bayplan.options import default_kubeconfig_path, in_pod, kube_context
 from bayplan.terminal import echo, progress
 from descheduler.cycle.live_snapshot import take_live_snapshot
 from policies.model.policy import Policy
@@ -35,20 +31,12 @@ from sources.signals.unmeasured import EmptyReader
 from sources.snapshots.snapshot import Snapshot
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ClusterAccess:
-    """A kubeconfig and Bayplan's namespace. Without a kubeconfig, the pod's ServiceAccount is used."""
-
-    kubeconfig: Path | None
-    namespace: str
-
-
-def live_policy(whence: ClusterAccess, path: Path | None) -> ChosenPolicy:
+def live_policy(path: Path | None, *, kubeconfig: Path | None, namespace: str) -> ChosenPolicy:
     """Load the policy at `path`, or else the installed one, which is announced, or else the default preset."""
     chosen = given_policy(path)
     if path is None:
-        with cluster_connection(whence.kubeconfig) as api:
-            chosen = installed_or(chosen, api, whence.namespace)
+        with cluster_connection(kubeconfig) as api:
+            chosen = installed_or(chosen, api, namespace)
     chosen.announce()
     return chosen
 
@@ -88,10 +76,10 @@ class MeasuredCluster:
     why_unmeasured: str = ""
 
 
-def live_snapshot(whence: ClusterAccess, policy: Policy, *, installed: bool = False, query: bool = True) -> Snapshot:
+def live_snapshot(policy: Policy, *, kubeconfig: Path | None, namespace: str, installed: bool, query: bool) -> Snapshot:
     """Take a snapshot of the cluster, reporting unreadable parts on standard error."""
-    with cluster_connection(whence.kubeconfig) as api:
-        taken = measure_cluster(api, policy, namespace=whence.namespace, installed=installed, query=query)
+    with cluster_connection(kubeconfig) as api:
+        taken = measure_cluster(api, policy, namespace=namespace, installed=installed, query=query)
     if taken.why_unmeasured:
         echo(f"warning: load is not measured: {taken.why_unmeasured}", err=True)
     require_listed(taken.snapshot.cluster.unreadable)
@@ -102,7 +90,7 @@ def live_snapshot(whence: ClusterAccess, policy: Policy, *, installed: bool = Fa
 
 
 def measure_cluster(
-    api: KubeClient, policy: Policy, *, namespace: str, installed: bool = False, query: bool = True
+    api: KubeClient, policy: Policy, *, namespace: str, installed: bool = False, query: bool
 ) -> MeasuredCluster:
     """Take a snapshot with the policy's signals.
 

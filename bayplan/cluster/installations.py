@@ -21,7 +21,6 @@ _SECONDS: Final = 3.0
 # An idle leader renews its Lease every 5 s, and retries after 2 s. The polls together last longer than that.
 _RENEWAL_POLLS = 16
 _POLL_SECONDS = 0.5
-_CUT_OFF_AT: Final = 512  # the length at which earlier releases cut a report's cause
 _DESCHEDULER: Final = "bayplan-descheduler"
 
 
@@ -210,26 +209,8 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
 
 
 def cause_kind(status: _Raw) -> CauseKind:
-    """Return the kind of the cause in a report's status."""
-    stored = status.get("causeKind") or _kind_in_words(str(status.get("cause") or ""))
-    kind = next((kind for kind in CauseKind if kind == stored), CauseKind.OTHER)
-    return CauseKind.RUN_ERROR if kind is CauseKind.OTHER and _repeats_trouble(status) else kind
-
-
-def _kind_in_words(cause: str) -> CauseKind:
-    """Return the kind of a cause that an earlier release stored without `causeKind`. The words are that release's."""
-    if cause.startswith("paused by "):
-        return CauseKind.PAUSE_COMMAND
-    whole = cause.rpartition("; ")[0] if len(cause) >= _CUT_OFF_AT else cause
-    if all(part.endswith("not listed yet") for part in whole.split("; ")):
-        return CauseKind.LISTING
-    return CauseKind.NO_HISTORY if "not enough history" in cause else CauseKind.OTHER
-
-
-def _repeats_trouble(status: _Raw) -> bool:
-    """Return whether a report's cause of the kind `other` would be a `run-error` today."""
-    troubles = (status.get("lastRun") or {}).get("troubles") or {}
-    return any(text in (status.get("cause") or "") for text in troubles.values())
+    """Return the kind of the cause in a report's status. One that this release does not know counts as `other`."""
+    return next((kind for kind in CauseKind if kind == status.get("causeKind")), CauseKind.OTHER)
 
 
 def _live_holder(lease: _Raw, *, now: float) -> str:

@@ -8,7 +8,7 @@ from typing import Any
 
 from bayplan.cluster.load import LoadReader
 from bayplan.cluster.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
-from bayplan.cluster.signals import NoExtenderError, ask_extender, ask_for_scores, connect_prometheus
+from bayplan.cluster.signals import NoExtenderError, ask_for_scores, ask_service, connect_prometheus
 from policies.model.loading import LoadedPolicy
 from policies.scope import next_scheduler
 from policies.values.cluster import Cluster
@@ -73,7 +73,7 @@ class LiveSources:
         if pod is not None and (scheduler := next_scheduler(pod, self._enrolled([pod]))) != pod.scheduler_name:
             query = {"pod": str(pod), "scheduler": scheduler}
         try:
-            page = ask_extender(self._api, self.namespace, path, query)
+            page = ask_service(self._api, self.namespace, "extender", path, query)
         except NoExtenderError as error:
             if self.loaded.policy.needs_extender:
                 self.missing["node verdicts"] = str(error)

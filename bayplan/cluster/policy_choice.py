@@ -103,17 +103,12 @@ def given_policy(path: Path | None) -> ChosenPolicy:
         )
 
 
-def read_installed_text(api: KubeApi, namespace: str) -> tuple[str, str]:
-    """Return the installed policy as it was written, and the name of its ConfigMap.
+def read_policy_map(api: KubeApi, namespace: str) -> tuple[Mapping[str, Any], str]:
+    """Return the ConfigMap that has the installed policy, and its name.
 
     Raises:
         NoInstalledPolicy: there is none, or the user may not read it.
     """
-    config_map, where = _read_policy_map(api, namespace)
-    return config_map["data"]["policy.yaml"], where
-
-
-def _read_policy_map(api: KubeApi, namespace: str) -> tuple[Mapping[str, Any], str]:
     where = f"ConfigMap {namespace}/{POLICY_MAP}"
     try:
         found = api.request("GET", f"/api/v1/namespaces/{namespace}/configmaps/{POLICY_MAP}").body
@@ -137,7 +132,7 @@ def installed_policy(api: KubeApi, namespace: str) -> ChosenPolicy:
     Raises:
         NoInstalledPolicy, BadPolicy: it cannot be read, or is invalid.
     """
-    config_map, where = _read_policy_map(api, namespace)
+    config_map, where = read_policy_map(api, namespace)
     with exit_on_bad_policy():
         loaded = load(config_map["data"]["policy.yaml"], file=where)
     return ChosenPolicy(loaded, Origin.INSTALLED, where, changed_at=data_changed_at(config_map))

@@ -49,15 +49,6 @@ def connect_prometheus(api: KubeApi, settings: Prometheus, *, namespace: str, in
     return proxied or PrometheusSource(settings.model_copy(update=NO_CREDENTIALS) if installed else settings)
 
 
-def ask_extender(api: KubeClient, namespace: str, path: str, query: Mapping[str, str] | None) -> dict[str, Any]:
-    """Return a Ready replica's description of every node, with the replica's name under `extender`.
-
-    Raises:
-        NoExtenderError: none is Ready, or those that were tried did not answer.
-    """
-    return _ask(api, namespace, "extender", path, query)
-
-
 def ask_for_scores(api: KubeClient, namespace: str, policy: Policy) -> dict[str, Any]:
     """Return the extender's description of every node or, where the webhook steers, the descheduler's.
 
@@ -67,17 +58,22 @@ def ask_for_scores(api: KubeClient, namespace: str, policy: Policy) -> dict[str,
     # The policy may be one that is only tried, so the service that it does not name is asked if that is installed.
     names = ("descheduler", "extender") if policy.steers_by_webhook else ("extender", "descheduler")
     try:
-        return _ask(api, namespace, names[0])
+        return ask_service(api, namespace, names[0])
     except NoExtenderError:
         with suppress(ApiError):
             if find_replicas(api, namespace, service="extender" if policy.steers_by_webhook else "steering"):
-                return _ask(api, namespace, names[1])
+                return ask_service(api, namespace, names[1])
         raise
 
 
-def _ask(
+def ask_service(
     api: KubeClient, namespace: str, service: str, path: str = "/nodes", query: Mapping[str, str] | None = None
 ) -> dict[str, Any]:
+    """Return a Ready replica's description of every node, with the replica's name under the key `service`.
+
+    Raises:
+        NoExtenderError: none is Ready, or those that were tried did not answer.
+    """
     cause = f"no {service} pod is Ready in {namespace}"
     try:
         replicas = [replica for replica in find_replicas(api, namespace, service=service) if replica.ready]

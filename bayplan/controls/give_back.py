@@ -10,8 +10,7 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.installations import read_activity
-from bayplan.examples import examples
-from bayplan.options import kubeconfig_option, namespace_option
+from bayplan.options import examples, kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from descheduler.consolidation import patches
 from descheduler.moves.surge.patches import list_detached

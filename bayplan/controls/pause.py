@@ -14,9 +14,8 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.installations import Activity, Installations, find_installations, read_activity
-from bayplan.examples import examples
 from bayplan.exits import ClusterUnreachable
-from bayplan.options import kubeconfig_option, namespace_option
+from bayplan.options import examples, kubeconfig_option, namespace_option
 from bayplan.terminal import echo, progress
 from policies.values.controls import Pause
 from policies.values.drains import HoldPhase

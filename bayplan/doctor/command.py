@@ -16,19 +16,18 @@ from bayplan.doctor.consolidation import autoscalers, closed_nodes, daemon_sets
 from bayplan.doctor.impact import describe_impact
 from bayplan.doctor.moves import devices, rules, surge
 from bayplan.doctor.outages import find_outages
-from bayplan.doctor.permissions import admission_policies, keepers, kubelets, reach, rights
+from bayplan.doctor.permissions import admission_policies, kubelets, reach, rights
 from bayplan.doctor.result import DoctorResult
 from bayplan.doctor.scheduling import enrolment, other_schedulers, pods, sampling, scheduler, scheduler_rules
-from bayplan.doctor.services import state, tasks, workloads
+from bayplan.doctor.services import state, workloads
 from bayplan.doctor.setup import crds, installed, sizes, versions
 from bayplan.doctor.signals import objectives, probes
 from bayplan.doctor.signals.query_load import QueryLoad
 from bayplan.doctor.webhooks import callers, drain_probe, drains, other_admission, steered_pods, steering
-from bayplan.examples import examples
 from bayplan.findings import CannotCheckError, Finding, unchecked
 from bayplan.installation.idle import find_idle, next_steps
 from bayplan.installation.reader import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
-from bayplan.options import checked_prometheus_url, kubeconfig_option, namespace_option, wide_output_option
+from bayplan.options import checked_prometheus_url, examples, kubeconfig_option, namespace_option, wide_output_option
 from bayplan.powers import describe_lists, lists_of
 from bayplan.terminal import echo, echo_document
 from policies.values.cluster import PODS
@@ -38,8 +37,8 @@ from sources.kube.extender_proxy import get_page
 type Step = Callable[[InstallationReader], Iterator[Finding]]
 
 _OF_THE_WEBHOOK: Final = (
-    partial(tasks.check_tasks, service=STEERING),
-    partial(tasks.check_tasks, service=PAGE),
+    partial(state.check_tasks, service=STEERING),
+    partial(state.check_tasks, service=PAGE),
     steering.check_replicas,
     steering.check_admission_policies,
     steering.check_calls,
@@ -75,7 +74,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "size": (sizes.check_sizes,),
     "steering": (steering.check_policy, *_OF_THE_WEBHOOK, steered_pods.check_gates),
     "extender": (
-        partial(tasks.check_tasks, service=EXTENDER),
+        partial(state.check_tasks, service=EXTENDER),
         workloads.check_extender,
         workloads.check_extender_policy,
     ),
@@ -107,7 +106,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         surge.check_rollouts,
         surge.check_admission,
         surge.check_detached,
-        keepers.check_keepers,
+        admission_policies.check_keepers,
         closed_nodes.check_component,
         closed_nodes.check_nodes,
         autoscalers.check_cluster_autoscaler,
@@ -121,13 +120,13 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         devices.check_devices,
     ),
     "descheduler": (
-        partial(tasks.check_tasks, service=DESCHEDULER),
+        partial(state.check_tasks, service=DESCHEDULER),
         workloads.check_descheduler,
         workloads.check_last_run,
         state.check_state,
     ),
     "drains": (
-        partial(tasks.check_tasks, service=WEBHOOK),
+        partial(state.check_tasks, service=WEBHOOK),
         drains.check_component,
         drains.check_admission_policies,
         drain_probe.check_calls,

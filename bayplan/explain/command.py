@@ -13,7 +13,6 @@ import orjson
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.policy_choice import NoInstalledPolicy
-from bayplan.examples import examples
 from bayplan.exits import BadSnapshot
 from bayplan.explain import answers
 from bayplan.explain.inputs import Inputs, Json, LiveInputs, SavedInputs
@@ -21,8 +20,9 @@ from bayplan.explain.printing import render
 from bayplan.options import (
     DEFAULT_NAMESPACE,
     check_whole,
+    examples,
+    kubeconfig_option,
     namespace_option,
-    offline_kubeconfig_option,
     policy_option,
     whole_option,
     wide_output_option,
@@ -80,7 +80,7 @@ class _SubjectChoice(click.Choice[str]):
 @click.option(
     "--all", "everything", is_flag=True, help="Show all nodes, pods and eviction records, instead of the first few."
 )
-@offline_kubeconfig_option
+@kubeconfig_option
 @namespace_option
 @wide_output_option
 def explain(  # noqa: PLR0913  # one parameter an option, all by keyword

@@ -13,16 +13,18 @@ from typing import Final
 import numpy as np
 
 from bayplan.cluster.policy_choice import ChosenPolicy
-from bayplan.fewer_nodes.pins import without_futile_overrides
 from bayplan.gathering.inputs import AssessInputs, policy_of
+from bayplan.mobility.hold_reasons import describe_hold
+from bayplan.mobility.ways_out import OVERRIDABLE, find_dead_end
 from bayplan.options import DEFAULT_NAMESPACE
 from descheduler.consolidation.dry_run import consolidate_snapshot
 from policies.consolidation.immovable import goes_with_node
 from policies.eviction.checks.order import under_plan
-from policies.eviction.context import preview_context
+from policies.eviction.context import EvictionContext, preview_context
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
-from policies.values.consolidation import Consolidation
+from policies.values.consolidation import Consolidation, Pin
+from policies.values.evictions import Refusal
 from policies.values.formatting import format_count, name_some
 from policies.values.pods import live_pods
 from policies.values.resources import CPU, MEMORY
@@ -95,17 +97,14 @@ def consolidate_inputs(
             at=inputs.cluster.now, proven=True, margin=policy.plan.consolidation.margin, notes=(_NO_NODES,)
         )
     if use is None or not needs_use(inputs):
-        answer = _search(known, policy, None, search)
+        answer = _search(known, policy, search)
         return replace(answer, notes=(_BY_SIGNALS, *answer.notes)) if answer.by_load else answer
     # Over days, pods come and go, so they share their node's highest use by their requests.
-    known = replace(known, use={} if use.step else _present_pod_use(inputs, use))
-    return _search(known, policy, use, search)
+    pod_use = {} if use.step else _present_pod_use(inputs, use)
+    return _search(replace(known, standings=peak_standings(use, policy), use=pod_use), policy, search)
 
 
-def _search(snapshot: Snapshot, policy: Policy, use: NodeUse | None, search: Search) -> Consolidation:
-    """Search with the snapshot's records and load. With `use`, each node counts at its highest."""
-    if use is not None:
-        snapshot = replace(snapshot, standings=peak_standings(use, policy))
+def _search(snapshot: Snapshot, policy: Policy, search: Search) -> Consolidation:
     if search.time_limit is not None:
         policy = policy.model_copy(update={"plan": policy.plan.model_copy(update={"time_limit": search.time_limit})})
     with COLLECTOR.paused():  # each full collection would search the whole snapshot
@@ -121,7 +120,37 @@ def _search(snapshot: Snapshot, policy: Policy, use: NodeUse | None, search: Sea
         context = preview_context(
             snapshot.cluster, policy, observing=True, hypothetical=True, own_namespace=search.namespace
         )
-        return without_futile_overrides(answer, under_plan(context))
+        return _without_futile_overrides(answer, under_plan(context))
+
+
+def _without_futile_overrides(answer: Consolidation, context: EvictionContext) -> Consolidation:
+    """Take the override out of a pin's message if the pod would stay all the same, since an override may give up data.
+
+    The pin then names the refusal that nothing lifts. `context` is that of a plan.
+    """
+    can_be_freed: set[object] = set()
+
+    def reworded(pin: Pin) -> Pin:
+        pod = context.cluster.pods.get(pin.uid)
+        if pod is None or pin.check not in OVERRIDABLE:
+            return pin
+        # Trying changes takes time, so replicas that are alike share the answer.
+        likeness = (pod.owner or pod.uid, pod.claims, pod.node_volumes, tuple(pod.annotations.items()))
+        if likeness in can_be_freed:
+            return pin
+        dead_end = find_dead_end(pod, context)
+        if dead_end is None or dead_end.check in OVERRIDABLE:
+            can_be_freed.add(likeness)
+            return pin
+        reason, _ = describe_hold(Refusal(pin.check, pin.message), pod, context)
+        return replace(pin, message=f"kept by {reason}, and no override would free it: {dead_end.message}")
+
+    stays = dict(answer.stays)
+    for node, stay in answer.stays.items():
+        if pins := tuple(map(reworded, stay.pins)):
+            message = stay.message.replace(stay.pins[0].message, pins[0].message)  # it quotes the first pin
+            stays[node] = replace(stay, message=message, pins=pins)
+    return replace(answer, stays=stays)
 
 
 def _present_pod_use(inputs: AssessInputs, use: NodeUse) -> Use:

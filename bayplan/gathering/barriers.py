@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from bayplan.gathering.own_namespace import namespace_labels
+from bayplan.gathering.surroundings import namespace_labels
 from sources.kube.api import KubeApi
 from sources.kube.decode.fields import label_selector
 from sources.kube.listing import list_raw

@@ -10,6 +10,7 @@ from bayplan.cluster.policy_choice import ChosenPolicy, Origin
 from bayplan.exits import BadSnapshot
 from bayplan.gathering.overload import Overload
 from bayplan.gathering.surroundings import Surroundings
+from bayplan.terminal import progress
 from policies.explain.higher_request import HigherRequest
 from policies.model.policy import Policy, with_prometheus
 from policies.model.signals import Prometheus
@@ -96,11 +97,14 @@ def read_saved(
 ) -> AssessInputs:
     """Read kubectl's output or a snapshot, and use the given Prometheus, or else saved metrics or the requests.
 
+    With `whole`, signs of missing pods are ignored.
+
     Raises:
         QueryError: the given Prometheus cannot be used.
     """
     try:
-        snapshot, objects = _read_files(paths, whole=whole)
+        with progress("reading the files"):
+            snapshot, objects = _read_files(paths, whole=whole)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     inputs = _find_saved_use(snapshot, objects, stack, prometheus=prometheus)

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
 from typing import Final
 
@@ -29,14 +29,6 @@ from sources.snapshots.snapshot import Snapshot
 _MOST_TRIED: Final = 6  # Services that look like a Prometheus
 
 
-def with_server_version(inputs: AssessInputs, api: KubeApi) -> AssessInputs:
-    """Add the API server's version, if it can be read."""
-    try:
-        return replace(inputs, server_version=str(api.request("GET", "/version").body.get("gitVersion") or ""))
-    except ApiError:  # the layout is then one that suits every version
-        return inputs
-
-
 def read_live(
     api: KubeApi,
     stack: ExitStack,
@@ -59,6 +51,8 @@ def read_live(
         api, snapshot.cluster, stack, prometheus=prometheus, installed=installed, namespace=namespace
     )
     inputs = replace(inputs, surroundings=Surroundings(live=api))
+    with suppress(ApiError):  # the layout is then one that suits every version
+        inputs = replace(inputs, server_version=str(api.request("GET", "/version").body.get("gitVersion") or ""))
     return with_snapshot(inputs, snapshot, keep_load=prometheus is None)
 
 

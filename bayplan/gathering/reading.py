@@ -1,14 +1,12 @@
-"""Reads files or a cluster, and chooses the policy, alike for `assess` and `plan solve --consolidate`.
+"""Reads a cluster, and chooses the policy, alike for `assess` and `plan solve --consolidate`.
 
 A live cluster is judged by its installed policy, if it has one. Files are not judged by a policy that they contain,
 because they lack the installation's state, such as the namespaces in which enrolment works. To do so anyway, the user
 saves the ConfigMap `bayplan-policy` and passes it as `--policy`.
 """
 
-from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import replace
-from pathlib import Path
 
 from bayplan.cluster.access import measure_cluster
 from bayplan.cluster.policy_choice import (
@@ -19,9 +17,8 @@ from bayplan.cluster.policy_choice import (
     installed_or,
     with_installations,
 )
-from bayplan.gathering.inputs import AssessInputs, read_saved
+from bayplan.gathering.inputs import AssessInputs
 from bayplan.gathering.live_inputs import read_live
-from bayplan.terminal import progress
 from policies.model.signals import Prometheus
 from policies.values.cluster import RECORDS
 from policies.values.handover import OWN_LABEL
@@ -31,23 +28,6 @@ from sources.kube.client import KubeClient
 from sources.prometheus.responses import QueryError
 from sources.snapshots.kubectl import text_at
 from sources.snapshots.snapshot import Snapshot
-
-
-def read_files(
-    paths: Sequence[Path],
-    stack: ExitStack,
-    *,
-    given: ChosenPolicy | None,
-    prometheus: Prometheus | None = None,
-    whole: bool = False,
-) -> tuple[AssessInputs, ChosenPolicy]:
-    """Read kubectl's output or a snapshot. With `whole`, signs of missing pods are ignored.
-
-    Raises:
-        QueryError: the given Prometheus cannot be used.
-    """
-    with progress("reading the files"):
-        return read_saved(paths, stack, prometheus=prometheus, whole=whole), given or default_choice()
 
 
 def with_saved_installations(chosen: ChosenPolicy, inputs: AssessInputs) -> ChosenPolicy:

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Any, Final
@@ -51,6 +52,14 @@ class Surroundings:
     def api(self, now: float) -> KubeApi:
         """Return the API server, or a stand-in that serves the saved objects as of `now`."""
         return self.live or _SavedApi(self.saved, now)
+
+
+def namespace_labels(api: KubeApi, name: str) -> dict[str, str]:
+    """Return the labels of a namespace. If it cannot be read, return those that it gets when Helm creates it."""
+    labels = {"kubernetes.io/metadata.name": name}
+    with suppress(*UNREADABLE):
+        labels |= api.request("GET", f"/api/v1/namespaces/{name}").body["metadata"]["labels"]
+    return labels
 
 
 class _SavedApi:

@@ -1,11 +1,14 @@
 """The parts that the files of `assess` and `report` share. They load nothing, and read the same without a script."""
 
+import math
+import re
 from collections.abc import Iterable, Sequence
+from html import escape
 from importlib.resources import files
 
-from bayplan.html.markup import prose, text
 from extender.page.document import csp_hash
 from policies.totals.wording import in_utc
+from policies.values.formatting import printable
 
 type Cell = tuple[str | float, str]  # the key by which `report.js` sorts, and HTML
 
@@ -46,3 +49,19 @@ def render_table(heads: Sequence[str], rows: Iterable[Iterable[Cell]], *, of: st
         f"<thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
         '<button type="button" class="more" hidden></button></div>'
     )
+
+
+def text(words: str) -> str:
+    return escape(printable(words))
+
+
+def prose(words: str) -> str:
+    """Escape a sentence, and set what it has in backticks as code."""
+    return re.sub("`([^`]+)`", r"<code>\1</code>", text(words))
+
+
+def bar(*layers: tuple[str, float]) -> str:
+    """Draw shares over one another, each in the colour of its class. An unknown share is left out."""
+    known = ((name, min(max(share, 0), 1)) for name, share in layers if not math.isnan(share))
+    boxes = "".join(f'<rect class="{name}" width="{share:.1%}" height="100%"/>' for name, share in known)
+    return f'<svg class="bar" aria-hidden="true">{boxes}</svg>'

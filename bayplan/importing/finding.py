@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from bayplan.importing.settings import CannotImportError, Raw
 from sources.input_files import InputError, parse_foreign_yaml
+from sources.snapshots.kubectl import field_at
 
 _KIND: Final = "DeschedulerPolicy"
 _VALUES_KEY: Final = "deschedulerPolicy"
@@ -129,7 +130,7 @@ class _Place:
     holder: Raw
 
     def __str__(self) -> str:
-        name = f"{self.holder.get('kind', '')} {_at(self.holder, 'metadata', 'name') or ''}".strip()
+        name = f"{self.holder.get('kind', '')} {field_at(self.holder, 'metadata', 'name') or ''}".strip()
         return ", ".join(filter(None, (name, ".".join(self.path))))
 
 
@@ -167,12 +168,6 @@ def _names_policy(text: str) -> bool:
     return re.search(rf"""kind["']?:\s*["']?{_KIND}\b|(^|[\s"{{]){_VALUES_KEY}"?:""", text) is not None
 
 
-def _at(value: object, *path: str) -> Any:  # noqa: ANN401  # any YAML value
-    for key in path:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value
-
-
 def _explicit(place: _Place, places: list[_Place]) -> FoundPolicy | None:
     raw = place.raw
     if _VALUES_KEY in raw:
@@ -189,11 +184,11 @@ def _workload(place: _Place) -> Raw | None:
     raw = place.raw
     if raw is not place.holder or raw.get("kind") not in _WORKLOADS:
         return None
-    containers = _at(_at(raw, "spec", "jobTemplate") or raw, "spec", "template", "spec", "containers")
+    containers = field_at(field_at(raw, "spec", "jobTemplate") or raw, "spec", "template", "spec", "containers")
     if not isinstance(containers, list):
         return None
     for container in containers:
-        lists = (_at(container, key) for key in ("command", "args"))
+        lists = (field_at(container, key) for key in ("command", "args"))
         line = " ".join(str(word) for words in lists if isinstance(words, list) for word in words)
         flags = {name: value or True for name, value in re.findall(r"--([\w-]+)(?:[= ]+(?!-)(\S+))?", line)}
         if "policy-config-file" in flags:
@@ -228,9 +223,9 @@ def _chart_version(release: Raw) -> str | None:
         (("source", "chart"), ("source", "targetRevision")),
         (("chart",), ("version",)),
     ):
-        chart = _at(release, "spec", *name)
+        chart = field_at(release, "spec", *name)
         if isinstance(chart, str) and "descheduler" in chart:
-            return str(_at(release, "spec", *version) or "")
+            return str(field_at(release, "spec", *version) or "")
     return None
 
 
@@ -240,7 +235,7 @@ def _from_values(place: _Place) -> FoundPolicy:
     if not isinstance(own, dict):
         raise CannotImportError(f"{_VALUES_KEY} is empty, so the chart renders no policy; import the ConfigMap instead")
     caveats = []
-    if any(_at(place.holder, "spec", *path) for path in _OTHER_VALUES):
+    if any(field_at(place.holder, "spec", *path) for path in _OTHER_VALUES):
         caveats.append("the release has further values, which were not read; import the output of `helm get values`")
     if _is_v1alpha1(values, place.holder):
         policy = own | {"apiVersion": "descheduler/v1alpha1", "strategies": _with_default_params(own.get("strategies"))}
@@ -260,10 +255,10 @@ def _from_values(place: _Place) -> FoundPolicy:
 def _is_v1alpha1(values: Raw, release: Raw) -> bool:
     if stated := values.get("deschedulerPolicyAPIVersion"):
         return str(stated).endswith("v1alpha1")
-    version = re.search(r"(\d+)\.(\d+)", _chart_version(release) or str(_at(values, "image", "tag")))
+    version = re.search(r"(\d+)\.(\d+)", _chart_version(release) or str(field_at(values, "image", "tag")))
     if version and (int(version[1]), int(version[2])) >= _FIRST_WITHOUT_V1ALPHA1:
         return False
-    return bool(_at(values, _VALUES_KEY, "strategies")) and not _at(values, _VALUES_KEY, "profiles")
+    return bool(field_at(values, _VALUES_KEY, "strategies")) and not field_at(values, _VALUES_KEY, "profiles")
 
 
 def _with_default_params(strategies: object) -> object:

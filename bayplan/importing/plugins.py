@@ -39,12 +39,12 @@ def _required(args: Settings, key: str, found: Raw) -> Raw:
     return found
 
 
-def _seconds(args: Settings, key: str, *, to: str) -> Raw:
-    value = args.get(key, int)
-    if value is None:
+def _older_than(args: Settings, key: str) -> Raw:
+    seconds = args.get(key, int)
+    if seconds is None:
         return {}
-    args.note(Outcome.SAME, key, to)
-    return {to: duration_text(value)}
+    args.note(Outcome.SAME, key, "olderThan")
+    return {"olderThan": duration_text(seconds)}
 
 
 def _init_containers(args: Settings) -> Raw:
@@ -83,7 +83,7 @@ def _restarts(args: Settings) -> Rules:
 
 
 def _failed_pods(args: Settings) -> Rules:
-    rule = _seconds(args, "minPodLifetimeSeconds", to="olderThan") | _init_containers(args)
+    rule = _older_than(args, "minPodLifetimeSeconds") | _init_containers(args)
     rule |= args.carry_over("reasons", list) | args.carry_over("exitCodes", list)
     scope = scopes.excluded_owners(args)
     rules = {"failedPods": rule | {"scope": scope}}
@@ -93,7 +93,7 @@ def _failed_pods(args: Settings) -> Rules:
 
 
 def _pod_lifetime(args: Settings) -> Rules:
-    rule = _seconds(args, "maxPodLifeTimeSeconds", to="olderThan")
+    rule = _older_than(args, "maxPodLifeTimeSeconds")
     rule |= args.carry_over("states", list) | args.carry_over("exitCodes", list)
     if conditions := [_condition(section) for section in args.sections("conditions")]:
         args.note(Outcome.OTHERWISE, "conditions", "conditions; of a Ready pod, only the condition Ready is known")

@@ -50,11 +50,6 @@ class Fault:
         command = f"kubectl -n {self.pod.namespace} logs {self.pod.name} -c {self.pod.service}"
         return command if self.restarted_at is None else f"{command} --previous"
 
-    @property
-    def restart_command(self) -> str:
-        """The command that replaces the pod."""
-        return f"kubectl -n {self.pod.namespace} delete pod {self.pod.name}"
-
     def as_json(self) -> dict[str, Any]:
         return {
             "service": self.pod.service,

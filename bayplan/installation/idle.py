@@ -4,7 +4,7 @@ The chart's _notes.tpl gives the same reasons. What cannot be read is no reason,
 """
 
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final, NamedTuple
 from urllib.parse import urlsplit
@@ -13,7 +13,7 @@ from bayplan.cluster.installations import cause_kind
 from bayplan.findings import CannotCheckError
 from bayplan.helm import VALUES_FILE, setting, write_value
 from bayplan.installation.enrolment import is_installed
-from bayplan.installation.overlays import FROM_OVERLAY, is_from_overlay
+from bayplan.installation.reach import FROM_OVERLAY, is_from_overlay
 from bayplan.installation.reader import EXTENDER, SCHEDULER, InstallationReader, Raw
 from bayplan.installation.scheduler_config import lacks_entry
 from policies.model.loading import load_preset
@@ -113,14 +113,14 @@ def _without_source(installation: InstallationReader) -> _Idle | None:
     signals = installation.policy.signals
     if _lacks_prometheus(installation):
         advice = f"{_SOURCES} To name your Prometheus, write {_ADDRESS} into {VALUES_FILE}"
-        if _known(_serves_metrics, installation):
+        if _serves_metrics(installation):
             advice = f"Write {_ADDRESS} if you have one, or else {_METRICS_SERVER} into {VALUES_FILE}"
         return _of_preset(installation, f"there is no Prometheus at {signals.prometheus.url}", advice)
-    if _lacks_metrics(installation):
+    if signals.source == "metrics-server" and _serves_metrics(installation) is False:
         advice = f"{_SOURCES} If the cluster's CA signs those, write {_KUBELETS}"
         return _of_preset(installation, "there is no metrics-server", advice)
     if signals.source == "kubelet" and _reads_no_kubelet(installation):
-        if _known(_serves_metrics, installation):
+        if _serves_metrics(installation):
             advice = f"To change that, write {_METRICS_SERVER} into {VALUES_FILE}"
         elif signals.kubelet.insecure_skip_verify:  # certificates are not the cause, and `doctor` has the fix
             return None
@@ -151,18 +151,11 @@ def _of_preset(installation: InstallationReader, reason: str, advice: str) -> _I
     return _Idle(reason, _IN_OWN_POLICY if installation.loaded.preset is None else advice)
 
 
-def _known(fact: Callable[[InstallationReader], bool], installation: InstallationReader) -> bool:
-    with suppress(*_UNREADABLE):
-        return fact(installation)
-    return False
-
-
-def _serves_metrics(installation: InstallationReader) -> bool:
-    return installation.find("/apis/metrics.k8s.io/v1beta1") is not None
-
-
-def _lacks_metrics(installation: InstallationReader) -> bool:
-    return installation.policy.signals.source == "metrics-server" and not _serves_metrics(installation)
+def _serves_metrics(installation: InstallationReader) -> bool | None:
+    """Return whether the cluster has metrics-server, or None if that is not known."""
+    with suppress(ApiError):
+        return installation.find("/apis/metrics.k8s.io/v1beta1") is not None
+    return None
 
 
 def _lacks_prometheus(installation: InstallationReader) -> bool:

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -10,12 +11,18 @@ from bayplan.installation.permissions import why_unrestricted
 from bayplan.installation.reader import DESCHEDULER, FOLLOW_POLICY, REAPPLY, InstallationReader
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
+from sources.kube.api import ApiError
 from sources.kube.surge.admission_policy import REACH, REACH_PATH
 
 _ACCOUNT: Final = "bayplan-descheduler"
 STILL_OBSERVING: Final = (
     f"the policy lists namespaces, but the admission policy {REACH} is set to observe, and refuses every move"
 )
+FROM_OVERLAY: Final = error(
+    "this installation was made from the overlays of Bayplan 0.3.0",
+    'render the chart, and apply it in their place: see "From the Kustomize overlays" in the changelog',
+)
+_ANY_PREFIX: Final = ":.*bayplan-"  # only the overlays' admission policies allow for renamed accounts
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,8 +66,10 @@ def read_reach(installation: InstallationReader) -> Reach | None:
     Raises:
         ApiError, CannotCheckError: it could not be read, or its settings are not plain values.
     """
-    raw = installation.find(REACH_PATH)
-    if raw is None or why_unrestricted(installation, _account(installation), admission_policy=REACH):
+    if (raw := installation.find(REACH_PATH)) is None:
+        return None
+    account = next((container.account for container in installation.containers_of(DESCHEDULER)), _ACCOUNT)
+    if why_unrestricted(installation, account, admission_policy=REACH):
         return None
     texts = {variable["name"]: variable["expression"] for variable in raw["spec"].get("variables", ())}
     try:
@@ -71,10 +80,6 @@ def read_reach(installation: InstallationReader) -> Reach | None:
         expected = "true or false in its variable observing, and plain names in its lists"
         seen = f"the admission policy {REACH}: expected {expected}"
         raise CannotCheckError(seen, REAPPLY) from cause
-
-
-def _account(installation: InstallationReader) -> str:
-    return next((container.account for container in installation.containers_of(DESCHEDULER)), _ACCOUNT)
 
 
 def compare_lists(policy: Policy, reach: Reach) -> Iterator[Finding]:
@@ -100,3 +105,14 @@ def _places(names: set[str]) -> str:
     if EVERYWHERE in names:
         places.append("all namespaces that no list names")
     return ", ".join(places)
+
+
+def is_from_overlay(installation: InstallationReader) -> bool:
+    """Return whether the installation is known to come from an overlay, whose admission policy cannot be read here."""
+    with suppress(ApiError):  # the check `eviction` reports it
+        if admission_policy := installation.find(REACH_PATH):
+            return any(
+                _ANY_PREFIX in condition["expression"]
+                for condition in admission_policy["spec"].get("matchConditions", ())
+            )
+    return False

@@ -281,9 +281,13 @@ class InstallationReader:
         return read_readiness(self.get_page, [pod for pod in pods if pod.phase == "Running"])
 
     @property
+    def report(self) -> Raw:
+        """The descheduler's report. It is empty if there is none."""
+        return self.find(reports_path(self.namespace, reporter.NAME)) or {}
+
+    @property
     def report_status(self) -> Raw:
-        """The status in the descheduler's report. It is empty if there is no report."""
-        return (self.find(reports_path(self.namespace, reporter.NAME)) or {}).get("status") or {}
+        return self.report.get("status") or {}
 
     @property
     def last_run(self) -> Raw:

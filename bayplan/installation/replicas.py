@@ -77,15 +77,14 @@ def _read_with_remarks(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
 
 
 def _read(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
-    readyz: Mapping[str, Any] = {}
     try:
         page = get_page(pod, "/readyz")
-        if "policyHash" not in page.json():
+        readyz = page.json()
+        if "policyHash" not in readyz:
             return _unusable(pod, "/readyz", page)
         metrics_page = get_page(pod, "/metrics")
-        readyz = page.json()
     except ApiError as problem:
-        return ReplicaStatus(name=pod.name, readyz=readyz, failure=str(problem))
+        return ReplicaStatus(name=pod.name, failure=str(problem))
     try:
         samples = [sample for family in text_string_to_metric_families(metrics_page.text) for sample in family.samples]
     except ValueError:

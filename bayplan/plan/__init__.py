@@ -1,4 +1,4 @@
 """The commands under `bayplan plan`, which solve, show and abort placement plans.
 
-Only `abort.py` changes the cluster. Read `solve.py` first.
+Only `abort` changes the cluster. Read `solve.py` first.
 """

@@ -13,7 +13,7 @@ from policies.eviction.checks.workload import READY_FLOOR
 from policies.model.policy import Policy
 from policies.model.presets import DEFAULT_PRESET
 from policies.values.cluster import Cluster
-from policies.values.consolidation import Consolidation, Move, Pin, PinGain, StayReason
+from policies.values.consolidation import Consolidation, Move, Pin, StayReason
 from policies.values.formatting import format_count, format_duration, format_number, format_share
 from policies.values.messages import without_pod_name
 from policies.values.plans import PlanAction
@@ -56,15 +56,8 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
     most = _SAMPLE_ROWS if large else _MOST_ROWS
     yield headline(answer)
     yield from (f"  {line}" for line in (*_summary(answer, priced=priced), *answer.notes))
-    head: tuple[str, ...]
-    nodes: list[tuple[str, ...]]
-    if priced:
-        head = ("node", "moves", "price")
-        nodes = [(node.name, str(node.moves), format_number(node.price)) for node in answer.nodes]
-    else:
-        head = ("node", "moves")
-        nodes = [(node.name, str(node.moves)) for node in answer.nodes]
-    yield from _table("Nodes that could go, cheapest to empty first", head, nodes, most)
+    nodes = [(node.name, str(node.moves), format_number(node.price) if priced else "") for node in answer.nodes]
+    yield from _table("Nodes that could go, cheapest to empty first", ("node", "moves", "price"), nodes, most)
     yield from _table("Moves, in order", ("pod", "from", "to", "note"), [*map(_move_row, answer.moves)], most)
     if large:
         checks = [
@@ -80,18 +73,11 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
         yield from ("", "If more pods could move")
     for gain in answer.gains:
         yield f"  {describe_gain(gain, answer, priced=priced)}"
-        yield from (f"    {line}" for line in _first_changes(gain))
+        yield from (f"    {change}" for change in gain.changes[:_MOST_CHANGES])
+        if len(gain.changes) > _MOST_CHANGES:
+            yield f"    and {len(gain.changes) - _MOST_CHANGES} more (-o json)"
     if advice := [f"  {line}" for line in _advice(answer, policy)]:
         yield from ("", "What to try", *advice)
-
-
-def _first_changes(gain: PinGain) -> list[str]:
-    """Return as many of the changes that a gain needs as fit a screen."""
-    more = len(gain.changes) - _MOST_CHANGES
-    changes = [*gain.changes[:_MOST_CHANGES]]
-    if more > 0:
-        changes.append(f"and {more} more (-o json)")
-    return changes
 
 
 def _move_row(move: Move) -> tuple[str, ...]:

@@ -9,9 +9,8 @@ from typing import Any, Final, Literal
 
 import click
 
-from bayplan.cluster.access import ClusterAccess, cluster_connection, live_policy, live_snapshot
+from bayplan.cluster.access import cluster_connection, live_policy, live_snapshot
 from bayplan.cluster.policy_choice import ChosenPolicy, as_if_installed, given_policy
-from bayplan.examples import examples
 from bayplan.exits import BadSnapshot
 from bayplan.fewer_nodes.search import (
     DEFAULT_PAST_DAYS,
@@ -21,12 +20,14 @@ from bayplan.fewer_nodes.search import (
     why_not_judged,
     why_requests_mislead,
 )
-from bayplan.gathering.reading import read_cluster, read_files
+from bayplan.gathering.inputs import read_saved
+from bayplan.gathering.reading import read_cluster
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import (
     check_whole,
     duration,
-    live_kubeconfig_option,
+    examples,
+    kubeconfig_option,
     namespace_option,
     policy_option,
     whole_option,
@@ -92,7 +93,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
 @click.option("--max-nodes", type=click.IntRange(min=1), metavar="N", help="With --consolidate, empty at most N nodes.")
 @whole_option
 @policy_option
-@live_kubeconfig_option
+@kubeconfig_option
 @namespace_option
 @click.option(
     "--time-limit",
@@ -156,24 +157,24 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
         given = "both" if live else "neither"
         raise click.UsageError(f"expected either SNAPSHOT or --live, got {given}")
     check_whole(whole=whole, live=live)
-    whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
     if consolidate:
         _refuse_with_consolidate({"--order": order, "--price": price, "--solver": solver, "--no-curve": alone or None})
         search = Search(namespace=namespace, seed=seed, most_nodes=max_nodes, time_limit=time_limit)
-        _consolidate(
-            snapshot, whence, search, given=None if policy is None else given_policy(policy), whole=whole, output=output
-        )
+        _consolidate(snapshot, kubeconfig, search, policy=policy, whole=whole, output=output)
         return
     if max_nodes is not None:
         raise click.UsageError("--max-nodes needs --consolidate")
     changes = {"time_limit": time_limit, "order": order, "price": price, "solver": solver}
-    chosen = as_if_installed(live_policy(whence, policy) if live else given_policy(policy))
+    chosen = live_policy(policy, kubeconfig=kubeconfig, namespace=namespace) if live else given_policy(policy)
+    chosen = as_if_installed(chosen)
     wanted = with_plan_overrides(_runnable_here(chosen), changes)
     if snapshot:
         taken = _read(snapshot, whole=whole)
     else:
         query = policy is not None or chosen.installed  # the default preset's address of Prometheus is only an example
-        taken = live_snapshot(whence, wanted, installed=chosen.installed, query=query)
+        taken = live_snapshot(
+            wanted, kubeconfig=kubeconfig, namespace=namespace, installed=chosen.installed, query=query
+        )
     curve = not alone and output != "table"
     _plan(taken, wanted, namespace=namespace, seed=seed, curve=curve, output=output)
 
@@ -239,14 +240,15 @@ def _refuse_with_consolidate(options: Mapping[str, object]) -> None:
 
 
 def _consolidate(
-    path: Path | None, whence: ClusterAccess, search: Search, *, given: ChosenPolicy | None, whole: bool, output: str
+    path: Path | None, kubeconfig: Path | None, search: Search, *, policy: Path | None, whole: bool, output: str
 ) -> None:
+    chosen = given_policy(policy)
     with ExitStack() as stack:
         if path is None:
-            api = stack.enter_context(cluster_connection(whence.kubeconfig))
-            inputs, chosen = read_cluster(api, stack, namespace=whence.namespace, given=given)
+            api = stack.enter_context(cluster_connection(kubeconfig))
+            inputs, chosen = read_cluster(api, stack, namespace=search.namespace, given=chosen if policy else None)
         else:
-            inputs, chosen = read_files([path], stack, given=given, whole=whole)
+            inputs = read_saved([path], stack, prometheus=None, whole=whole)
         chosen.announce()
         with progress("reading the nodes' use"):
             use = inputs.source.of_nodes(DEFAULT_PAST_DAYS * 86400.0, lambda _: None) if needs_use(inputs) else None
@@ -261,7 +263,7 @@ def _consolidate(
         raise click.ClickException(f"the search failed: {answer.failure}")
     if why := why_requests_mislead(answer, inputs.cluster):
         answer = replace(answer, notes=(f"Whether the other nodes could bear it is not known: {why}", *answer.notes))
-    if given is None and not chosen.installed:
+    if policy is None and not chosen.installed:
         answer = replace(answer, notes=(f"This uses {chosen}; --policy chooses another", *answer.notes))
     if output == "json":
         echo_document(consolidation.as_json(answer, inputs.cluster))

@@ -4,13 +4,12 @@ import json
 import sys
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NoReturn
+from typing import Any, Final, NoReturn
 
 import click
 from rich.table import Column, Table
 from rich.text import Text
 
-from bayplan.examples import examples
 from bayplan.exits import BadPolicy, Exit
 from bayplan.options import (
     DEFAULT_NAMESPACE,
@@ -18,7 +17,8 @@ from bayplan.options import (
     checked_prometheus_url,
     duration,
     env_option,
-    live_kubeconfig_option,
+    examples,
+    kubeconfig_option,
     namespace_option,
     output_option,
     policy_file,
@@ -40,9 +40,6 @@ from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
 from policies.rules.registry import rules_for
 from policies.values.formatting import format_share
 from sources.policy_file import read_policy
-
-if TYPE_CHECKING:
-    from bayplan.policy.live_check import ClusterReport
 
 _LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
 
@@ -68,7 +65,7 @@ def policy() -> None:
     is_flag=True,
     help="Fail only if the services would not start: a query with a syntax error is then a warning.",
 )
-@live_kubeconfig_option
+@kubeconfig_option
 @namespace_option
 @output_option
 def check(  # noqa: PLR0913  # one for each option
@@ -92,8 +89,6 @@ def check(  # noqa: PLR0913  # one for each option
     metric can be read, and with 8 if some are unusable.
     """
     installed = live and file is None and preset_name is None
-    if (file is None) == (preset_name is None) and not installed:
-        raise click.UsageError("expected either FILE or --preset NAME, or --live for the installed policy")
     if prometheus_url is not None and not live:
         raise click.UsageError("--prometheus-url needs --live")
     if effective and live:
@@ -118,18 +113,25 @@ def check(  # noqa: PLR0913  # one for each option
     elif output != "json":
         _print_tables(loaded, name)
     if live:
-        from bayplan.policy.live_check import probe_cluster  # noqa: PLC0415  # the clients are slow to import
+        from bayplan.policy import live_check  # noqa: PLC0415  # the clients are slow to import
 
         direct = prometheus_url is not None
-        report = probe_cluster(probed, kubeconfig, direct=direct, namespace=namespace, installed=installed)
-        _finish_live(report, fields=fields if output == "json" else None)
-    elif output == "json":
+        report = live_check.probe_cluster(probed, kubeconfig, direct=direct, namespace=namespace, installed=installed)
+        if output == "json":
+            _print_json(fields | {"live": live_check.as_json(report)})
+        else:
+            live_check.print_report(report)
+        raise click.exceptions.Exit(live_check.exit_code(report))
+    if output == "json":
         _print_json(fields)
 
 
 def _given(file: Path | None, preset_name: str | None, *, as_services: bool) -> tuple[LoadedPolicy, str]:
+    if (file is None) == (preset_name is None):
+        raise click.UsageError("expected either FILE or --preset NAME, or --live for the installed policy")
     if file is None:
-        return _preset(str(preset_name)), str(preset_name)
+        _require_preset(str(preset_name))
+        return load_preset(str(preset_name)), str(preset_name)
     # Helm's hook checks what stands below `policy:`. A value of the chart there is just an unknown key.
     read = read_policy if as_services else read_given_policy
     return read(policy_file(file)), str(file)
@@ -137,29 +139,15 @@ def _given(file: Path | None, preset_name: str | None, *, as_services: bool) -> 
 
 def _installed(kubeconfig: Path | None, namespace: str) -> tuple[LoadedPolicy, str]:
     from bayplan.cluster.access import cluster_connection  # noqa: PLC0415  # the Kubernetes client is slow to import
-    from bayplan.cluster.policy_choice import NoInstalledPolicy, read_installed_text  # noqa: PLC0415
+    from bayplan.cluster.policy_choice import NoInstalledPolicy, read_policy_map  # noqa: PLC0415
 
     try:
         with cluster_connection(kubeconfig) as api:
-            text, where = read_installed_text(api, namespace)
+            config_map, where = read_policy_map(api, namespace)
     except NoInstalledPolicy as error:
         message = f"expected FILE, --preset NAME or a policy that is installed in {namespace}: {error.cause}"
         raise click.UsageError(message) from error
-    return load(text, file=where), where
-
-
-def _finish_live(report: ClusterReport, *, fields: dict[str, Any] | None) -> NoReturn:
-    """Print the report on the signals, and exit with its status.
-
-    If `fields` is given, the report is merged into it and printed as JSON.
-    """
-    from bayplan.policy import live_check  # noqa: PLC0415  # the clients of Kubernetes and Prometheus are slow to import
-
-    if fields is None:
-        live_check.print_report(report)
-    else:
-        _print_json(fields | {"live": live_check.as_json(report)})
-    raise click.exceptions.Exit(live_check.exit_code(report))
+    return load(config_map["data"]["policy.yaml"], file=where), where
 
 
 @policy.command("import", epilog=examples("bayplan policy import descheduler.yaml > policy.yaml"))
@@ -211,11 +199,6 @@ def _require_preset(name: str) -> None:
         raise click.UsageError(describe_removed_preset(name))
     if name not in preset_names():
         raise click.UsageError(f"unknown preset {name!r}; expected one of {', '.join(preset_names())}")
-
-
-def _preset(name: str) -> LoadedPolicy:
-    _require_preset(name)
-    return load_preset(name)
 
 
 def _refuse(errors: PolicyErrors, output: str) -> NoReturn:

@@ -10,18 +10,22 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.period import parse_since, period_in
-from bayplan.examples import examples
 from bayplan.exits import ClusterUnreachable
 from bayplan.installation.reader import InstallationReader
-from bayplan.options import html_option, kubeconfig_option, namespace_option, output_option, refuse_overwriting
+from bayplan.options import (
+    examples,
+    html_option,
+    kubeconfig_option,
+    namespace_option,
+    output_option,
+    refuse_overwriting,
+)
 from bayplan.report.moves import MoveHistory
 from bayplan.report.printing import report_html, report_lines
 from bayplan.terminal import echo, echo_document
 from descheduler.records.store import RecordStore, RecordsUnreadable
-from descheduler.reporting import reporter
 from policies.totals.wording import USUAL_DAYS
 from sources.kube.api import Forbidden
-from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import get_page
 from sources.kube.report.objective_limits import decode_tolerances
 from sources.kube.report.totals import DAILY_TOTALS
@@ -59,10 +63,10 @@ def report(*, since: str, html: Path | None, kubeconfig: Path | None, namespace:
     refuse_overwriting(html, inputs=(kubeconfig,))
     with cluster_connection(kubeconfig) as api:
         installation = InstallationReader(api, namespace, get_page=partial(get_page, api))
-        stored = installation.find(reports_path(namespace, reporter.NAME)) or {}
+        stored = installation.report
         now = installation.clock.now()
         lists_moves = stored and (output != "json" or html is not None)
-        history = _read_history(installation, stored) if lists_moves else None
+        history = _read_history(installation, stored) if lists_moves else MoveHistory()
     if (asked := parse_since(since, now=now)) > now:
         raise click.UsageError(f"expected a --since in the past, got {since!r}")
     if (period := period_in(stored, now=now, asked=asked)) is None:

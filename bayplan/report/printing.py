@@ -4,8 +4,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from bayplan.cluster.period import Period
-from bayplan.html.document import Cell, render_cards, render_file, render_table
-from bayplan.html.markup import prose, text
+from bayplan.html.document import Cell, prose, render_cards, render_file, render_table, text
 from bayplan.report.moves import Move, MoveHistory, list_moves
 from bayplan.terminal import columns
 from policies.totals.wording import ESTIMATED, MEASURES, Balance, Figures, Measure, Result, in_utc, in_words
@@ -17,7 +16,7 @@ _MOVES_IN_HTML: Final = 20
 _CARD_TITLES: Final = {"objectives": "latency", "room": "capacity", "disruption": "moves"}
 
 
-def report_lines(period: Period, history: MoveHistory | None = None) -> Iterator[str]:
+def report_lines(period: Period, history: MoveHistory) -> Iterator[str]:
     """Yield the period, then the results, moves and namespaces of what was done and of what was observed."""
     yield from _heading(period)
     for balance in period.balances:
@@ -27,8 +26,7 @@ def report_lines(period: Period, history: MoveHistory | None = None) -> Iterator
             continue
         yield from ("", balance.title)
         yield from (f"  {result.sentence}" for result in results)
-        if history is not None:
-            yield from _move_lines(period, balance, history)
+        yield from _move_lines(period, balance, history)
         yield from _namespace_lines(period, balance)
     if method := list(_method(period)):
         yield from ("", *method)
@@ -105,14 +103,14 @@ def _in_two_lines(measure: Measure) -> tuple[str, str]:
     return " ".join(words[: len(words) // 2]), " ".join(words[len(words) // 2 :])
 
 
-def report_html(period: Period, history: MoveHistory | None = None) -> str:
+def report_html(period: Period, history: MoveHistory) -> str:
     parts = [_balance_html(period, balance, history) for balance in period.balances]
     if method := " ".join(_method(period)):
         parts.append(f"<p>{prose(method)}</p>")
     return render_file("Bayplan report", "".join(parts), at=period.now, intro=" ".join(_heading(period)))
 
 
-def _balance_html(period: Period, balance: Balance, history: MoveHistory | None) -> str:
+def _balance_html(period: Period, balance: Balance, history: MoveHistory) -> str:
     results = _results(balance)
     if not results:
         return f"<section>{prose(_nothing_happened(balance))}</section>"
@@ -121,7 +119,7 @@ def _balance_html(period: Period, balance: Balance, history: MoveHistory | None)
         (_CARD_TITLES.get(result.topic, result.topic), result.gist, result.detail, _daily(days, result.figure))
         for result in results
     )
-    moves = "" if history is None else _moves_html(period, balance, history)
+    moves = _moves_html(period, balance, history)
     return f"<h2>{balance.title}</h2>{cards}{moves}{_namespaces_html(period, balance)}"
 
 

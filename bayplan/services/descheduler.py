@@ -8,13 +8,13 @@ import uuid
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
 
-from bayplan.examples import examples
-from bayplan.exits import EXPIRED_HINT, MANDATORY_KINDS, ClusterUnreachable, Exit, NoLease, exit_on_bad_policy
+from bayplan.exits import EXPIRED_HINT, ClusterUnreachable, Exit, NoLease, exit_on_bad_policy, require_listed
 from bayplan.interrupts import stop_on_signals
 from bayplan.logs import set_up_logging
 from bayplan.options import (
@@ -23,6 +23,7 @@ from bayplan.options import (
     diagnostics_access_option,
     duration,
     env_option,
+    examples,
     host_option,
     output_option,
     port_option,
@@ -36,7 +37,6 @@ from descheduler.process.rejected_policy import report_rejected_policy
 from descheduler.process.service import CrdsMissing, Process
 from descheduler.reporting.decisions import CycleResult
 from policies.model.document import PolicyErrors
-from policies.model.policy import Policy
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
 from sources.metrics_server.past import UsagePast
@@ -45,7 +45,6 @@ from sources.runtime import keep_freed_memory
 from sources.signals import reader
 from sources.signals.factory import open_signals
 from sources.signals.prober import probe_in_child
-from sources.signals.reader import InventoryProvider, SignalReader
 
 if TYPE_CHECKING:
     from descheduler.plans.solve.request_solver import PlanningResult
@@ -120,7 +119,8 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
                     err=True,
                 )
             _require_listings(result)
-            _require_signals(result)
+            if "signals" in result.troubles:  # the reason has already been printed
+                raise click.exceptions.Exit(Exit.NO_SIGNALS)
         else:
             made.run_loop(host=host, port=port, private_diagnostics=diagnostics_access == "loopback")
     finally:
@@ -146,15 +146,10 @@ def _holder(process: ProcessSettings) -> str:
 def _setting(
     process: ProcessSettings, api: KubeApi, policy: PolicyFile, *, stop: threading.Event, interval: float | None
 ) -> DeschedulerConfig:
-    past = UsagePast()
-
-    def open_reader(opened: Policy, inventory: InventoryProvider) -> SignalReader:
-        return open_signals(opened, inventory, api=api, past=past)
-
     return DeschedulerConfig(
         api=api,
         policy=policy,
-        open_signals=open_reader,
+        open_signals=partial(open_signals, api=api, past=UsagePast()),
         namespace=process.namespace,
         holder=_holder(process),
         stop=stop,
@@ -200,15 +195,7 @@ def _require_authenticated(api: KubeApi) -> None:
 
 def _require_listings(result: CycleResult) -> None:
     """Fail if nodes or pods could not be listed, so that such a run does not look successful."""
-    for kind in MANDATORY_KINDS:
-        if (why := result.troubles.get(f"list/{kind}")) is not None:
-            raise ClusterUnreachable(f"the {kind} cannot be listed: {why}")
-
-
-def _require_signals(result: CycleResult) -> None:
-    """Exit with `NO_SIGNALS` if no signal could be read. The reason has already been printed."""
-    if "signals" in result.troubles:
-        raise click.exceptions.Exit(Exit.NO_SIGNALS)
+    require_listed({step.removeprefix("list/"): why for step, why in result.troubles.items()})
 
 
 def _print(result: CycleResult, planned: PlanningResult | None, output: str) -> None:

@@ -1,7 +1,6 @@
 """`bayplan extender run`: serve kube-scheduler's extender calls."""
 
 import socket
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
@@ -26,16 +25,6 @@ from sources.policy_file import PolicyFile
 from sources.signals.prober import probe_in_child
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class AdminAddress:
-    """The address and access settings of the listener for probes, metrics and explanations."""
-
-    host: str
-    port: int
-    page: bool = False
-    private_diagnostics: bool = False
 
 
 @click.group()
@@ -102,10 +91,28 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     with exit_on_bad_policy():
         policy_file = PolicyFile(process.policy)
     _check_api(process)
-    admin = AdminAddress(
-        host=admin_host, port=admin_port, page=page, private_diagnostics=diagnostics_access == "loopback"
-    )
-    ExtenderServer(listening, lambda: _service(process, policy_file, listening, admin, scheduler_lease)).run()
+
+    def open_service() -> ExtenderService:
+        policy_file.poll()  # a restarted worker must start with the current policy
+        api = connect(process.kubeconfig, context=process.context, trim=True)
+        dependencies = ExtenderDependencies(
+            api=api,
+            policy_file=policy_file,
+            open_sources=signal_source_opener(api),
+            namespace=process.namespace,
+            identity=process.pod_name or socket.gethostname(),
+            close=api.close,
+            tls_trouble=listening.tls_trouble,
+            admin_host=admin_host,
+            admin_port=admin_port,
+            page=page,
+            private_diagnostics=diagnostics_access == "loopback",
+            run_probes=probe_in_child,
+            scheduler_lease=scheduler_lease,
+        )
+        return ExtenderService(dependencies)
+
+    ExtenderServer(listening, open_service).run()
 
 
 def _check_api(process: ProcessSettings) -> None:
@@ -114,31 +121,3 @@ def _check_api(process: ProcessSettings) -> None:
         connect(process.kubeconfig, context=process.context).close()
     except Misconfigured as problem:
         raise ClusterUnreachable(str(problem)) from problem
-
-
-def _service(
-    process: ProcessSettings,
-    policy_file: PolicyFile,
-    listening: ListenerConfig,
-    admin: AdminAddress,
-    scheduler_lease: str | None = None,
-) -> ExtenderService:
-    policy_file.poll()  # a restarted worker must start with the current policy
-    api = connect(process.kubeconfig, context=process.context, trim=True)
-    return ExtenderService(
-        ExtenderDependencies(
-            api=api,
-            policy_file=policy_file,
-            open_sources=signal_source_opener(api),
-            namespace=process.namespace,
-            identity=process.pod_name or socket.gethostname(),
-            close=api.close,
-            tls_trouble=listening.tls_trouble,
-            admin_host=admin.host,
-            admin_port=admin.port,
-            page=admin.page,
-            private_diagnostics=admin.private_diagnostics,
-            run_probes=probe_in_child,
-            scheduler_lease=scheduler_lease,
-        )
-    )

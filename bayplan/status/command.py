@@ -9,9 +9,8 @@ import click
 import orjson
 
 from bayplan.cluster.access import cluster_connection
-from bayplan.examples import examples
 from bayplan.exits import ClusterUnreachable
-from bayplan.options import kubeconfig_option, namespace_option, wide_output_option
+from bayplan.options import examples, kubeconfig_option, namespace_option, wide_output_option
 from bayplan.status.printing import render
 from bayplan.status.reading import StatusReader
 from bayplan.terminal import echo, echo_document

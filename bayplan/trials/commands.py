@@ -11,11 +11,18 @@ from threading import Event
 import click
 
 from bayplan.cluster.policy_choice import given_policy
-from bayplan.examples import examples
-from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
+from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy, exit_on_unwritable
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.logs import LogFormat, LogLevel, set_up_logging
-from bayplan.options import POLICY_NAME, env_option, html_option, output_option, refuse_overwriting, whole_option
+from bayplan.options import (
+    POLICY_NAME,
+    env_option,
+    examples,
+    html_option,
+    output_option,
+    refuse_overwriting,
+    whole_option,
+)
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
@@ -265,10 +272,8 @@ def _write_page(html: Path, pages: Sequence[PageRecorder], report: TrialReport) 
     totals = [*total_rows(report.outcomes)]
     description = report.description or " ".join(report.conclusions())
     summary = RunSummary(description=description, totals=totals, warnings=[*report.warnings()])
-    try:
+    with exit_on_unwritable(html):
         write_page(html, pages, title=Path(report.source).name, notes=report.notes, summary=summary)
-    except OSError as error:
-        raise click.UsageError(f"{html} cannot be written: {error.strerror or error}") from error
 
 
 def _run(trial: Trial, name: str, *, page: PageRecorder | None, stop: Event) -> None:

@@ -22,13 +22,7 @@ from policies.values.formatting import format_count, format_duration, format_num
 from policies.values.plans import Plan, PlanPhase
 from simulator.kube.objects import timestamp
 from simulator.replay.overload import OVERLOADED_ABOVE
-from simulator.trials.comparison import (
-    eviction_text,
-    format_elapsed,
-    landing_node,
-    pod_differences,
-    wait_text,
-)
+from simulator.trials.comparison import eviction_text, format_elapsed, landing_node, pod_differences, wait_text
 from simulator.trials.outcome import TrialOutcome
 from sources.kube.decode.fields import rfc3339
 
@@ -147,7 +141,7 @@ def _warnings(outcome: TrialOutcome) -> Iterator[str]:
 def _totals(outcome: TrialOutcome) -> dict[str, float]:
     waits = outcome.waits.values()
     plans = outcome.plans.values()
-    return {
+    totals: dict[str, float] = {
         "evictions": sum(eviction.happened for eviction in outcome.evictions),
         "observedEvictions": sum(not eviction.happened for eviction in outcome.evictions),
         "plans": len(plans),
@@ -157,16 +151,11 @@ def _totals(outcome: TrialOutcome) -> dict[str, float]:
         "pendingAtEnd": sum(wait.pending for wait in waits),
         "waitingPodSeconds": sum(wait.seconds for wait in waits),
         **outcome.measures,
-        **_overload_totals(outcome),
     }
-
-
-def _overload_totals(outcome: TrialOutcome) -> dict[str, float]:
-    if outcome.overload is None:
-        return {}
-    before = outcome.overload.before
-    after = outcome.overload.after
-    return {"overloadedNodeSecondsBefore": before.seconds, "overloadedNodeSecondsAfter": after.seconds}
+    if outcome.overload is not None:
+        totals["overloadedNodeSecondsBefore"] = outcome.overload.before.seconds
+        totals["overloadedNodeSecondsAfter"] = outcome.overload.after.seconds
+    return totals
 
 
 def total_rows(outcomes: Sequence[TrialOutcome]) -> Iterator[tuple[str, ...]]:

@@ -13,7 +13,6 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.cluster.live_sources import LiveSources
-from bayplan.examples import examples
 from bayplan.exits import Exit, require_listed
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.options import (
@@ -21,6 +20,7 @@ from bayplan.options import (
     check_destination,
     duration,
     env_option,
+    examples,
     kubeconfig_option,
     namespace_option,
     output_option,

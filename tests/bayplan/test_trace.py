@@ -104,4 +104,4 @@ def test_a_trace_goes_to_standard_output_but_not_into_a_missing_folder(tmp_path)
     assert json.loads(trace("generate", "-", *small).stdout)
 
     result = trace("generate", tmp_path / "no/file", *small)
-    assert (result.exit_code, "cannot write" in result.stderr) == (2, True)
+    assert (result.exit_code, "cannot be written" in result.stderr) == (2, True)

@@ -8,8 +8,8 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
+from bayplan.assess.fitting.platforms import Layout
 from bayplan.assess.fitting.series import Needed
-from bayplan.assess.layout import Layout
 from bayplan.cli import main
 from policies.model.loading import load
 from tests.bayplan.assess.commands import FILE, assess  # noqa: F401  # a fixture

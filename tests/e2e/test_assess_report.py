@@ -10,6 +10,7 @@ import pytest
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.report import render_report
 from bayplan.cluster.period import period_in
+from bayplan.report.moves import MoveHistory
 from bayplan.report.printing import report_html
 from demo.example_shop import assess_shop
 from launching.browser import chromium
@@ -173,7 +174,7 @@ def test_without_usage_the_requests_of_one_pod_are_sorted(page):
 
 def test_a_months_report_is_readable_and_its_long_table_is_counted_and_folded(page):
     totals = month(NOW, others=[MARKUP, *(f"team-{at}" for at in range(36))])
-    page.set_content(report_html(period_in(report_with(totals), now=NOW)))
+    page.set_content(report_html(period_in(report_with(totals), now=NOW), MoveHistory()))
     for width, scheme in ((870, "light"), (360, "dark")):
         page.set_viewport_size({"width": width, "height": 800})
         page.emulate_media(color_scheme=scheme)

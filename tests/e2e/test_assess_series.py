@@ -12,8 +12,8 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
+from bayplan.assess.advice import write_policy_text
 from bayplan.assess.assessment import assess_cluster
-from bayplan.assess.policy_text import write_policy_text
 from bayplan.gathering.inputs import AssessInputs
 from controlplane.processes import RunSandbox
 from controlplane.programs.prometheus import PrometheusProcess

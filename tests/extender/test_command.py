@@ -2,16 +2,14 @@
 
 import threading
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import yaml
 from click.testing import CliRunner, Result
 
 from bayplan.exits import Exit
-from bayplan.options import ProcessSettings
-from bayplan.services.extender import AdminAddress, _service, extender
-from extender.http.server import ListenerConfig
-from sources.policy_file import PolicyFile
+from bayplan.services.extender import extender
 from tests.descheduler.removed_settings import with_harmful_settings, write_policy
 
 KUBECONFIG = """
@@ -75,19 +73,18 @@ def test_without_a_cluster_it_ends_with_its_own_code(policy: Path) -> None:
 
 
 def test_a_worker_that_takes_the_place_of_one_that_died_begins_with_the_policy_of_now(
-    policy: Path, tmp_path: Path
+    policy: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     kubeconfig = tmp_path / "kubeconfig"
     kubeconfig.write_text(KUBECONFIG)
-    read_before_the_fork = PolicyFile(policy)
+    servers = Mock()
+    monkeypatch.setattr("bayplan.services.extender.ExtenderServer", servers)
+    monkeypatch.setattr("bayplan.services.extender.set_up_logging", Mock())
+    run(policy, "--kubeconfig", str(kubeconfig), "--admin-port", "0")
     policy.write_text(POLICY + "buoyancy: {filterBelow: 0.2}\n")
 
-    service = _service(
-        ProcessSettings(kubeconfig=kubeconfig),
-        read_before_the_fork,
-        ListenerConfig(),
-        AdminAddress(host="127.0.0.1", port=0),
-    )
+    _, open_service = servers.call_args.args
+    service = open_service()
 
     assert service.memory.compiled_policies.current.policy.buoyancy.filter_below == 0.2
     ended = threading.Event()

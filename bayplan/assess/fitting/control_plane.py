@@ -1,4 +1,4 @@
-"""Finds out how a cluster runs its kube-scheduler: with which flags, and which distribution writes them."""
+"""Finds out how a cluster runs its kube-scheduler: on which nodes, with which flags, and who writes those."""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -6,7 +6,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
 
-from bayplan.assess.fitting.hosts import Hosts, find_hosts
 from bayplan.assess.fitting.pod_flags import Flags, read_flags
 from bayplan.gathering.surroundings import UNREADABLE
 from policies.values.cluster import Cluster
@@ -18,6 +17,15 @@ from sources.snapshots.kubectl import text_at
 _FOLDER: Final = "/etc/kubernetes/bayplan"
 SCHEDULER_FILE: Final = f"{_FOLDER}/scheduler.yaml"
 _SCHEDULER_SWITCHES: Final = ("profiling", "contention-profiling")
+CONTROL_PLANE_LABEL: Final = "node-role.kubernetes.io/control-plane"
+_ROLE_LABELS: Final = frozenset(
+    {
+        CONTROL_PLANE_LABEL,
+        "node-role.kubernetes.io/master",
+        "node-role.kubernetes.io/controlplane",  # RKE
+        "node.kubernetes.io/microk8s-controlplane",
+    }
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -132,11 +140,13 @@ class ControlPlane:
     """What can be seen of the control plane.
 
     `scheduler_flags` has an entry for each host with a static pod of kube-scheduler.
+    `hosts` are the nodes with a kube-scheduler. The `unlabelled_hosts` lack CONTROL_PLANE_LABEL.
     `configures_admission` is whether the API server has a file that may set a default for Pod Security.
     """
 
     scheduler_flags: Mapping[str, Flags] = field(default_factory=dict)
-    hosts: Hosts = field(default_factory=Hosts)
+    hosts: Sequence[str] = ()
+    unlabelled_hosts: Sequence[str] = ()
     distribution: Distribution | None = None
     configures_admission: bool = False
 
@@ -149,10 +159,14 @@ def find_control_plane(api: KubeApi, cluster: Cluster, version: str) -> ControlP
     for flags in flags_by_host.values():
         signs += [f"{name}={value}" for name, value in flags.values.items()]
     api_servers = [_flags_of(api, pod, "kube-apiserver") for pod in _static_pods(cluster, "kube-apiserver")[:1]]
+    all_signs = "\n".join(signs)
+    by_role = [name for name, node in cluster.nodes.items() if not _ROLE_LABELS.isdisjoint(node.labels)]
+    hosts = sorted(cluster.nodes.keys() & flags_by_host or by_role)  # kube-scheduler need not be a pod
     return ControlPlane(
         scheduler_flags=flags_by_host,
-        hosts=find_hosts(cluster, flags_by_host),
-        distribution=_recognise(signs),
+        hosts=hosts,
+        unlabelled_hosts=[name for name in hosts if CONTROL_PLANE_LABEL not in cluster.nodes[name].labels],
+        distribution=next((known for known in _DISTRIBUTIONS if re.search(known.sign, all_signs, re.MULTILINE)), None),
         configures_admission=any("admission-control-config-file" in flags.values for flags in api_servers),
     )
 
@@ -178,8 +192,3 @@ def _signs_of_nodes(api: KubeApi, cluster: Cluster) -> Iterator[str]:
         first = api.request("GET", "/api/v1/nodes", query={"limit": "1"}).body["items"][0]
         yield f"osImage={text_at(first, 'status', 'nodeInfo', 'osImage')}"
         yield from (f"{key}={value}" for key, value in first["metadata"]["annotations"].items())
-
-
-def _recognise(signs: Sequence[str]) -> Distribution | None:
-    text = "\n".join(signs)
-    return next((known for known in _DISTRIBUTIONS if re.search(known.sign, text, re.MULTILINE)), None)

@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-from bayplan.assess.fitting.chart_value import ChartValue
 from bayplan.cluster.providers import SUPPORTED, find_provider
 from bayplan.gathering.inputs import AssessInputs
 from bayplan.gathering.surroundings import UNREADABLE
@@ -54,6 +53,14 @@ def is_talos(api: KubeApi, cluster: Cluster) -> bool:
         if first["status"]["nodeInfo"]["osImage"].startswith("Talos"):
             return True
     return any("talos.dev/" in key for node in cluster.nodes.values() for key in node.labels)
+
+
+class ChartValue(NamedTuple):
+    """The value at the end of a `path` of keys. Its `reason` becomes a comment in the values file."""
+
+    path: tuple[str, ...]
+    value: object
+    reason: str
 
 
 def chart_values(cluster: Cluster, version: str) -> Iterator[ChartValue]:

@@ -90,7 +90,9 @@ def choose_signals(inputs: AssessInputs, api: KubeApi, preset: Policy, *, namesp
         url, warning = _within_cluster(api, url)
         warnings.append(warning)
     access = check_access(api, url, namespace=namespace, is_live=is_live, at=inputs.cluster.now)
-    warnings += [*access.warnings, *_describe_barriers(access)]
+    warnings += access.warnings
+    if access.barriers:
+        warnings += [*(f"{barrier.cause}: {barrier.remedy}" for barrier in access.barriers), _WITHOUT_LATENCIES]
     selector = use.selector if use else None
 
     if use and not why_not:
@@ -116,12 +118,6 @@ def _check_series(use: PrometheusUse, inputs: AssessInputs, preset: Policy) -> t
     except QueryError as error:
         return frozenset(), [f"the policy's series were not checked: {error}"]
     return missing, [*describe_missing(missing)]
-
-
-def _describe_barriers(access: Access) -> list[str]:
-    if not access.barriers:
-        return []
-    return [*(f"{barrier.cause}: {barrier.remedy}" for barrier in access.barriers), _WITHOUT_LATENCIES]
 
 
 def _without_prometheus(inputs: AssessInputs, api: KubeApi, preset: Policy, why: str) -> SignalsChoice:

@@ -10,7 +10,7 @@ import numpy as np
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.usage import NodeRequests
 from bayplan.assess.wording import moment
-from bayplan.html.markup import bar, text
+from bayplan.html.document import bar, text
 from policies.values.formatting import format_duration, format_share
 from policies.values.gains import HOT
 from policies.values.resources import CPU, MEMORY

@@ -6,8 +6,7 @@ from typing import Final
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.usage import Usage
 from bayplan.assess.workloads import Method, WorkloadRow
-from bayplan.html.document import Cell, render_table
-from bayplan.html.markup import bar, prose, text
+from bayplan.html.document import Cell, bar, prose, render_table, text
 from policies.drains.preview import Outcome
 from policies.values.formatting import format_number, format_quantity
 from policies.values.resources import CPU, MEMORY
@@ -36,7 +35,7 @@ def render_workload_table(assessment: Assessment) -> str:
     if not assessment.workloads:
         return ""
     rows = sorted(assessment.workloads, key=lambda row: (not row.review, not row.change, [*_OUTCOMES].index(row.drain)))
-    drains_held = assessment.drains is not None and assessment.drains.why_off is None
+    drains_held = assessment.drains.why_off is None
     measured = {
         name for row in rows for name, usage in ((CPU, row.cpu), (MEMORY, row.memory)) if usage.mean is not None
     }

@@ -7,11 +7,9 @@ from bayplan.findings import Finding, error, warning
 from bayplan.helm import VALUES_FILE, write_value
 from bayplan.installation.permissions import NeededRight, is_allowed, surge_namespaces, why_unrestricted
 from bayplan.installation.reader import DESCHEDULER, REAPPLY, InstallationReader
-from descheduler.reporting import reporter
 from policies.values.formatting import first_and_count
 from policies.values.messages import PatchCause, cause_of, decode_message, patch_failure_in
 from policies.values.workload_kinds import ROLLOUT
-from sources.kube.custom_resources import reports_path
 from sources.kube.surge.admission_policy import ADMISSION_POLICY, CILIUM_PATH, REACH
 
 _EXEMPT: Final = "exempt the descheduler from the admission rule that is named"
@@ -71,8 +69,7 @@ def check_rollouts(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_admission(installation: InstallationReader) -> Iterator[Finding]:
     """Report that admission refused to detach a pod in the descheduler's last run."""
-    report = installation.find(reports_path(installation.namespace, reporter.NAME)) or {}
-    for decision in report.get("status", {}).get("lastRun", {}).get("decisions", ()):
+    for decision in installation.last_run.get("decisions", ()):
         texts = decision.get("message", ""), decision.get("reason", "")
         why = (texts[0] or texts[1]) if "patchCause" in decision else patch_failure_in(texts)
         if why:

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.findings import Finding, note, warning
-from bayplan.installation.permissions import why_unrestricted
+from bayplan.findings import Finding, error, note, warning
+from bayplan.installation.permissions import NeededRight, is_allowed, why_unrestricted
 from bayplan.installation.reader import DESCHEDULER, EXTENDER, REAPPLY, SCHEDULER, WEBHOOK, InstallationReader
 from sources.kube.api import Forbidden
 
@@ -33,3 +33,15 @@ def check_admission_policies(installation: InstallationReader) -> Iterator[Findi
         yield note(
             "the admission policies were not checked", "run as a user who may get admission policies and their bindings"
         )
+
+
+def check_keepers(installation: InstallationReader) -> Iterator[Finding]:
+    """Report that the descheduler cannot run keepers, or that it can run any Job."""
+    if not installation.policy.plan.keeper:
+        return
+    needed = [NeededRight(verb, "jobs.batch", installation.namespace) for verb in ("create", "delete")]
+    for account in installation.accounts_of(DESCHEDULER):
+        if missing := [right.verb for right in needed if not is_allowed(installation, account, right)]:
+            yield error(f"plan.keeper is on, but {account} may not {' or '.join(missing)} Jobs", REAPPLY)
+        elif why := why_unrestricted(installation, account, admission_policy="bayplan-plan-keeper"):
+            yield error(f"{account} may run any Job in {installation.namespace}: {why}", REAPPLY)

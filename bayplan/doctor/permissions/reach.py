@@ -5,9 +5,8 @@ from typing import Final
 
 from bayplan.findings import Finding, error, note, warning
 from bayplan.helm import VALUES_FILE
-from bayplan.installation.overlays import is_from_overlay
 from bayplan.installation.permissions import ADMISSION_API, NeededRight, is_allowed, why_unrestricted
-from bayplan.installation.reach import STILL_OBSERVING, Reach, compare_lists, read_reach
+from bayplan.installation.reach import STILL_OBSERVING, Reach, compare_lists, is_from_overlay, read_reach
 from bayplan.installation.reader import DESCHEDULER, FOLLOW_POLICY, REAPPLY, InstallationReader
 from policies.scope import protected_namespaces
 from sources.kube.api import Forbidden

@@ -1,11 +1,12 @@
-"""Checks whether evictions are paused, or are prevented by a state that the descheduler reports."""
+"""Checks for a pause, a state of the descheduler that prevents evictions, and tasks that keep failing."""
 
 from collections.abc import Iterator
 from typing import Final
 
 from bayplan.cluster.installations import cause_kind
-from bayplan.findings import OWN_FAULT, Finding, note, warning
+from bayplan.findings import OWN_FAULT, Finding, error, note, warning
 from bayplan.helm import VALUES_FILE
+from bayplan.installation.faults import find_faults
 from bayplan.installation.idle import why_starting
 from bayplan.installation.reader import EXTENDER, NEW_POLICY, POLICY, REAPPLY, STEERING, InstallationReader, Raw
 from policies.values.status import CauseKind, State
@@ -70,3 +71,18 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
         yield warning(seen, _FIXES[state]).explained_by(*_parts_blamed(reader, status))
     elif kind is CauseKind.NAMESPACE_STOPPED:
         yield warning(cause, "fix or delete these workloads, or restart a healthy Deployment in that namespace")
+
+
+def check_tasks(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
+    """Report each task that keeps failing, and warn of one for which a container was restarted.
+
+    Pods that cannot be reached are left to the checks of their service.
+    """
+    if not installation.containers_of(service):
+        return
+    for fault in find_faults(installation, [service]).faults:
+        fix = f"{OWN_FAULT}: {fault.logs_command}"
+        if fault.restarted_at is None:
+            restart = f"{installation.kubectl} delete pod {fault.pod.name}"
+            fix += f"\nthe kubelet restarts the container within 16 minutes; to do it now: {restart}"
+        yield error(fault.describe(), fix) if fault.ongoing else warning(fault.describe(), fix)

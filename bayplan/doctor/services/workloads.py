@@ -200,12 +200,7 @@ def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]
             "\n".join((f"{head}; {installation.policy_file} has {installation.loaded.hash}", *lines)),
             f"{installation.kubectl} delete pod {' '.join(behind)}{release}",
         )
-    remarks = {
-        text: replica
-        for replica in answered
-        for text in replica.remarks
-        if not about_signals(text, installation.policy)
-    }
+    remarks = {text: replica for replica in answered for text in replica.remarks if not about_signals(text)}
     yield from (
         warning(f"{replica.name} reports: {text}", _logs(installation, replica)) for text, replica in remarks.items()
     )

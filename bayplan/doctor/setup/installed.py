@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bayplan.findings import Finding, error, note, warning
 from bayplan.helm import VALUES_FILE
-from bayplan.installation.overlays import FROM_OVERLAY, is_from_overlay
+from bayplan.installation.reach import FROM_OVERLAY, is_from_overlay
 from bayplan.installation.reader import (
     DESCHEDULER,
     EXTENDER,

@@ -70,17 +70,9 @@ _OWN_CAUSES: Final = frozenset(
 _FOR_ANY_SOURCE: Final = frozenset({RemarkCause.KUBELETS_UNREADABLE, RemarkCause.NO_PRESSURE})
 
 
-def about_signals(remark: str, policy: Policy) -> bool:
+def about_signals(remark: str) -> bool:
     """Return whether a problem listed in the extender's `/readyz` concerns a query or its data source."""
-    cause = cause_of(remark)
-    return _names_signals(remark, policy) if cause is None else cause is not RemarkCause.OTHER
-
-
-def _names_signals(remark: str, policy: Policy) -> bool:
-    """Return whether a remark without a cause names one of a policy's queries, or their source."""
-    names = ("signals", "slo/", *(f"{name}." for name in policy.signals.resources))
-    sources = ("Prometheus", "metrics-server", "kubelet", "signals.prometheus", policy.signals.prometheus.url)
-    return remark.startswith(names) or any(word in remark for word in sources)
+    return cause_of(remark) not in {None, RemarkCause.OTHER}
 
 
 def _is_skew(message: str) -> bool:
@@ -130,10 +122,6 @@ def _service(installation: InstallationReader) -> str:
     return DESCHEDULER if installation.steers_by_webhook else EXTENDER
 
 
-def _remarks(installation: InstallationReader, replica: ReplicaStatus) -> list[str]:
-    return [text for text in replica.remarks if about_signals(text, installation.policy)]
-
-
 def _probes_passed(installation: InstallationReader) -> bool:
     """Return whether the extender tested the policy's queries itself and found no problems, or is about to.
 
@@ -141,9 +129,8 @@ def _probes_passed(installation: InstallationReader) -> bool:
     """
     starting = installation.starting_replicas
     replicas = [replica for replica in _probing_replicas(installation) if replica.name not in starting]
-    doubtful = any(replica.remarks_failure for replica in installation.measuring) or any(
-        _remarks(installation, replica) for replica in replicas
-    )
+    unread = any(replica.remarks_failure for replica in installation.measuring)
+    doubtful = unread or any(about_signals(text) for replica in replicas for text in replica.remarks)
     elsewhere = installation.prometheus_url is not None and installation.policy.signals.source == "prometheus"
     return not elsewhere and bool(replicas or starting or _awaits_policy(installation)) and not doubtful
 
@@ -221,7 +208,7 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
 
 def _check_replica(installation: InstallationReader, replica: ReplicaStatus, report: Report) -> Iterator[Finding]:
     """Report a replica that gets no values, or has problems of which the queries from this machine showed nothing."""
-    remarks = [text for text in _remarks(installation, replica) if text not in report.warnings]
+    remarks = [text for text in replica.remarks if about_signals(text) and text not in report.warnings]
     sources = _sources_blamed(remarks, installation.policy)
     if blind := _unmeasured(installation, replica):
         yield error(

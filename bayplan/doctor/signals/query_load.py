@@ -11,9 +11,7 @@ from typing import Any, Final
 from bayplan.doctor.services.workloads import longest_gap
 from bayplan.findings import CannotCheckError
 from bayplan.installation.reader import DESCHEDULER, EXTENDER, PAGE, InstallationReader, InstalledContainer
-from descheduler.reporting import reporter
 from sources.kube.api import ApiError
-from sources.kube.custom_resources import reports_path
 from sources.kube.decode.fields import unix_seconds_or_none
 from sources.kube.report.prometheus_usage import decode_run_usage
 from sources.prometheus.usage import QueryUsage
@@ -145,7 +143,7 @@ def _cron_job(installation: InstallationReader, container: InstalledContainer) -
     spec = container.workload["spec"]
     if spec.get("suspend"):
         return _Asker(name, caveat="it is suspended")
-    report = installation.find(reports_path(installation.namespace, reporter.NAME)) or {}
+    report = installation.report
     runs = decode_run_usage(report)
     last = unix_seconds_or_none(report.get("status", {}).get("lastRun", {}).get("at"))
     if not runs or last is None or abs(last - max(runs)) > 1:  # after a rollback, the annotation stays behind

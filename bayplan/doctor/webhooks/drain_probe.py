@@ -78,7 +78,8 @@ def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[
             f"a dry run in {namespace} did not reach the webhook, so no eviction is delayed: {cause}", fix
         ).explained_by(WEBHOOK)
     elif cause_of(state) is IdleCause.BLIND:
-        yield error(f"the webhook answers, but lets every eviction pass: {state}", _logs(installation))
+        logs = f"{installation.kubectl} logs {installation.webhooks[0]}"
+        yield error(f"the webhook answers, but lets every eviction pass: {state}", logs)
     elif cause_of(state) is not IdleCause.NOT_IDLE:
         yield note(
             f"the webhook answers, but lets every eviction pass: {state}",
@@ -102,7 +103,3 @@ def _send_probe(installation: InstallationReader, namespace: str) -> str | None:
             f"try again; if another admission rule is named, exempt the pod name {PROBE_POD} from it",
         ) from refusal
     return None
-
-
-def _logs(installation: InstallationReader) -> str:
-    return f"{installation.kubectl} logs {installation.webhooks[0]}"

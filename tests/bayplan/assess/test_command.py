@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from bayplan.assess.policy_text import write_policy_text
+from bayplan.assess.advice import write_policy_text
 from bayplan.assess.wording import sections
 from bayplan.cli import main
 from bayplan.gathering.overload import Workloads

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from bayplan.assess.fitting.platforms import Layout
 from bayplan.assess.images import how_to_push
-from bayplan.assess.layout import Layout
 from bayplan.cli import main
 from tests.bayplan.assess.commands import FILE, REGISTRY, written
 from tests.bayplan.assess.objects import STATIC, WEB, config_map, nodes

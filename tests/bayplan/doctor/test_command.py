@@ -327,6 +327,7 @@ def test_accepting_unverified_kubelets_is_a_note_and_a_mistake_beside_it_a_warni
 def test_extender_may_lack_signals_only_just_after_its_start(ready_for, begins):
     fake = FakeInstallation(preset="recommended-v2", signals={"source": "kubelet"})
     fake.readyz["remarks"], fake.metrics = [*Measured().remarks(["cpu", "memory", "io"])], FRESH.replace("1", "0")
+    fake.readyz["remarkCauses"] = ["signals"] * len(fake.readyz["remarks"])
     fake.readyz["awaitsSignals"] = True
     (ready,) = (one for one in fake.pod["status"]["conditions"] if one["type"] == "Ready")
     ready["lastTransitionTime"] = rfc3339(NOW - ready_for)

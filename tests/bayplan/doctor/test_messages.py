@@ -24,6 +24,7 @@ def test_a_prometheus_that_nobody_reaches_is_named_once():
         lost = f"Prometheus at {url} cannot be reached: Connection refused"
         queries = [f"{resource}.{kind}" for resource in ("cpu", "memory", "io") for kind in ("node", "pressure")]
         fake.readyz["remarks"], fake.metrics = [f"{query}: {lost}" for query in queries], FRESH.replace("1", "0")
+        fake.readyz["remarkCauses"] = ["signals"] * len(queries)
         fake.run["troubles"] = {f"signal/{query}": lost for query in queries}
         fake.objects.append(merged(fake.pod, {"metadata": {"name": "e-2", "uid": "e-2"}}))
 

@@ -1,6 +1,8 @@
 """`bayplan plan show` and `bayplan plan abort` on the in-memory API."""
 
 import json
+from collections.abc import Callable
+from contextlib import nullcontext
 from pathlib import Path
 
 import click
@@ -9,13 +11,14 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
-from bayplan.plan.abort import request_plan_abort
-from bayplan.plan.show import find_plans, output_plans
+from bayplan.plan.stored import request_plan_abort
 from descheduler.plans.store import PlanSlotStore, PlanStore, closed
 from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from tests.simulator.kube.faults import Before
+
+type Show = Callable[..., str]
 
 OWN = "bayplan-system"
 MOVE = PlanEntry(
@@ -39,28 +42,34 @@ def server() -> ApiServer:
     return server
 
 
-def test_all_plans_are_listed_newest_first(server: ApiServer, capsys: pytest.CaptureFixture[str]) -> None:
-    output_plans(find_plans(server, OWN, None), single=False, output="table")
+@pytest.fixture
+def show(monkeypatch: pytest.MonkeyPatch) -> Show:
+    def run(server: ApiServer, *arguments: str) -> str:
+        monkeypatch.setattr("bayplan.plan.stored.cluster_connection", lambda _: nullcontext(server))
+        return CliRunner().invoke(main, ["plan", "show", *arguments], env={"KUBECONFIG": None}).output
 
-    lines = capsys.readouterr().out.splitlines()
+    return run
+
+
+def test_all_plans_are_listed_newest_first(server: ApiServer, show: Show) -> None:
+    lines = show(server).splitlines()
+
     assert [line.split()[0] for line in lines if line.startswith("plan-")] == ["plan-2", "plan-1"]
     assert "the node shrank" in lines[-1]
 
 
-def test_one_plan_is_shown_with_its_steps(server: ApiServer, capsys: pytest.CaptureFixture[str]) -> None:
-    output_plans(find_plans(server, OWN, "plan-2"), single=True, output="table")
+def test_one_plan_is_shown_with_its_steps(server: ApiServer, show: Show) -> None:
+    out = show(server, "plan-2")
 
-    out = capsys.readouterr().out
     assert "Evicting" in out
     assert "shop/web-0" in out
     assert "makes room" in out
     assert "Installed: yes (Acknowledged)" in out
 
 
-def test_programs_get_json(server: ApiServer, capsys: pytest.CaptureFixture[str]) -> None:
-    output_plans(find_plans(server, OWN, None), single=False, output="json")
+def test_programs_get_json(server: ApiServer, show: Show) -> None:
+    plans = json.loads(show(server, "-o", "json"))
 
-    plans = json.loads(capsys.readouterr().out)
     assert [(plan["name"], plan["phase"], plan["moved"]) for plan in plans] == [
         ("plan-2", "Evicting", "0/1"),
         ("plan-1", "Aborted", "0/0"),
@@ -68,10 +77,8 @@ def test_programs_get_json(server: ApiServer, capsys: pytest.CaptureFixture[str]
     assert plans[0]["entries"][0]["to"] == "n1"
 
 
-def test_cluster_without_plans_says_so(capsys: pytest.CaptureFixture[str]) -> None:
-    output_plans(find_plans(ApiServer(ManualClock()), OWN, None), single=False, output="table")
-
-    assert capsys.readouterr().out == "no plan\n"
+def test_cluster_without_plans_says_so(show: Show) -> None:
+    assert show(ApiServer(ManualClock())) == "no plan\n"
 
 
 def test_plan_in_force_is_aborted_without_its_name(server: ApiServer) -> None:
@@ -119,9 +126,8 @@ def test_without_a_plan_in_force_there_is_nothing_to_abort() -> None:
         request_plan_abort(ApiServer(ManualClock()), OWN, name=None, reason="")
 
 
-def test_plan_that_does_not_exist_cannot_be_shown(server: ApiServer) -> None:
-    with pytest.raises(click.UsageError, match="there is no plan 'plan-9'"):
-        find_plans(server, OWN, "plan-9")
+def test_plan_that_does_not_exist_cannot_be_shown(server: ApiServer, show: Show) -> None:
+    assert "Error: there is no plan 'plan-9'" in show(server, "plan-9")
 
 
 @pytest.mark.parametrize("command", ["show", "abort"])

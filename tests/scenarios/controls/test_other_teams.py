@@ -5,7 +5,7 @@ import re
 import pytest
 from prometheus_client import generate_latest
 
-from bayplan.plan.abort import request_plan_abort
+from bayplan.plan.stored import request_plan_abort
 from policies.values.other_namespaces import WITHHELD
 from policies.values.pods import LATENCY, NO_EVICT
 from simulator.cluster import budget, deployment, service

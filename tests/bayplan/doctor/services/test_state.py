@@ -34,18 +34,6 @@ def test_a_rule_that_rests_is_a_warning_with_advice():
     assert "raise `policy.buoyancy.descheduleAfter`" in text
 
 
-def test_first_lists_that_are_under_way_are_a_note_unless_one_has_failed():
-    cluster = FakeInstallation()
-    status = cluster.named("DeschedulerReport", "descheduler")["status"]
-    listing = "pods could not be read: not listed yet"
-
-    for cause in (listing, "; ".join([listing] * 20)[:512]):
-        status |= {"state": "blind", "cause": cause}
-        assert "note [descheduler] the descheduler has just started" in cluster.report("descheduler")
-    status |= {"cause": f"{listing}; csidrivers could not be read: 403 Forbidden"}
-    assert "warning [descheduler] the descheduler lacks data" in cluster.report("descheduler")
-
-
 def test_the_kind_of_a_cause_counts_rather_than_its_words():
     cluster = FakeInstallation()
     status = cluster.named("DeschedulerReport", "descheduler")["status"]
@@ -59,7 +47,8 @@ def test_the_kind_of_a_cause_counts_rather_than_its_words():
 def test_too_little_history_is_a_note_in_a_loop_and_a_warning_for_single_runs():
     cluster = FakeInstallation()
     cause = "no-history: not enough history: need 3m, have 2 evaluations"
-    cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "blind", "cause": cause}
+    status = cluster.named("DeschedulerReport", "descheduler")["status"]
+    status |= {"state": "blind", "cause": cause, "causeKind": "no-history"}
     assert "warning [descheduler] the descheduler lacks data" in cluster.report("descheduler")
 
     job = cluster.named("CronJob", "bayplan-descheduler")["spec"]["jobTemplate"]["spec"]

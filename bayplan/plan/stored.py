@@ -1,4 +1,4 @@
-"""`bayplan plan abort`: stop a placement plan before its next eviction."""
+"""`bayplan plan show` and `abort`: inspect the placement plans that a cluster has stored, and stop one."""
 
 from pathlib import Path
 
@@ -6,13 +6,33 @@ import click
 
 from bayplan.cluster.access import cluster_connection
 from bayplan.helm import VALUES_FILE
-from bayplan.options import kubeconfig_option, namespace_option
-from bayplan.terminal import echo
+from bayplan.options import kubeconfig_option, namespace_option, output_option
+from bayplan.tables import console
+from bayplan.terminal import echo, echo_document
+from descheduler.plans.printing import plans_as_json, print_plan, print_plans
 from descheduler.plans.store import PlanSlotStore, PlanStore
 from policies.plans.purposes.registry import purpose_of
 from policies.values.plans import Plan
 from sources.kube.api import KubeApi, NotFound
 from sources.runtime import SystemClock
+
+
+@click.command()
+@click.argument("name", required=False)
+@kubeconfig_option
+@namespace_option
+@output_option
+def show(name: str | None, *, kubeconfig: Path | None, namespace: str, output: str) -> None:
+    """Show the plan NAME and its steps. Without NAME, list all plans, newest first."""
+    with cluster_connection(kubeconfig) as api:
+        store = PlanStore(api, namespace=namespace, clock=SystemClock())
+        plans = tuple(reversed(store.all())) if name is None else (_read_plan(store, name, namespace),)
+    if output == "json":
+        echo_document(plans_as_json(plans))
+    elif name is None:
+        print_plans(plans, console())
+    else:
+        print_plan(plans[0], console())
 
 
 @click.command()
@@ -52,9 +72,7 @@ def request_plan_abort(api: KubeApi, namespace: str, *, name: str | None, reason
         name = PlanSlotStore(api, namespace=namespace, holder="", clock=clock).read().plan
         if name is None:
             raise click.UsageError(f"no active plan in {namespace}; nothing to abort")
-    plan = store.read(name)
-    if plan is None:
-        raise click.UsageError(f"there is no plan {name!r} in {namespace}; `bayplan plan show` lists them")
+    plan = _read_plan(store, name, namespace)
     if not plan.phase.ended:
         try:
             plan = store.ask_to_abort(plan, reason)
@@ -62,4 +80,11 @@ def request_plan_abort(api: KubeApi, namespace: str, *, name: str | None, reason
             raise click.UsageError(f"plan {name} has already ended: it found no improvement and was deleted") from gone
     if plan.phase.ended:  # it may have ended since it was read
         raise click.UsageError(f"plan {name} has already ended: {plan.phase}")
+    return plan
+
+
+def _read_plan(store: PlanStore, name: str, namespace: str) -> Plan:
+    plan = store.read(name)
+    if plan is None:
+        raise click.UsageError(f"there is no plan {name!r} in {namespace}; `bayplan plan show` lists them")
     return plan
