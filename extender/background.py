@@ -38,10 +38,14 @@ _LEASE_EVERY: Final = 0.02
 _SYNC_WITHIN: Final = 1.0
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Workers:
-    """The parts of a replica that have work to do between calls. None stands for one that is switched off."""
+@dataclass(kw_only=True)
+class BackgroundWork:
+    """Runs the parts of a replica that have work to do between calls. None stands for one that is switched off."""
 
+    memory: ReplicaState
+    health: Health
+    clock: Clock  # the local one
+    server_clock: Clock  # follows the API server's time
     watch: ClusterWatch  # follows pods, nodes and Bayplan's own objects
     poller: Poller  # reads the nodes' load
     expirer: SignalExpirer  # marks readings as stale when no poll replaces them
@@ -53,52 +57,40 @@ class Workers:
     holds: HoldWatch  # follows the drains, for their rollbacks and the page
     admin: AdminServer | None  # serves readiness, metrics and explanations
 
-
-class BackgroundWork:
-    """Runs a replica's workers. `server_clock` follows the API server's time, and `clock` is the local one."""
-
-    def __init__(
-        self, workers: Workers, memory: ReplicaState, *, health: Health, clock: Clock, server_clock: Clock
-    ) -> None:
-        self._workers = workers
-        self._memory = memory
-        self._health = health
-        self._clock = clock
-        self._server_clock = server_clock
+    def __post_init__(self) -> None:
         self._stopping = threading.Event()
         self._threads: list[threading.Thread] = []
         self._has_stepped = False
         # In a quiet cluster, the loops would wake many times a second for nothing. These let them sleep until stirred.
-        self.placement_idler = Idler(clock, busy=self._has_plan_or_waiting_pods)
-        self.lease_idler = Idler(clock, busy=self._lease_may_change)
+        self.placement_idler = Idler(self.clock, busy=self._has_plan_or_waiting_pods)
+        self.lease_idler = Idler(self.clock, busy=self._lease_may_change)
 
     def start(self) -> None:
         """Start the watches, and a thread for each task."""
-        self._workers.watch.start(self._stopping)
+        self.watch.start(self._stopping)
         for name, task in self._tasks().items():
-            thread = supervised_thread(name, task, stop=self._stopping, health=self._health)
+            thread = supervised_thread(name, task, stop=self._stopping, health=self.health)
             self._threads.append(thread)
             thread.start()
 
     def step(self) -> None:
         """Run the work that is due, once, in the calling thread."""
-        workers = self._workers
-        workers.watch.step(self._stopping)
-        if workers.election is not None:
-            workers.election.reflector.step(self._stopping)
-        if workers.watch.synced:
+        self.watch.step(self._stopping)
+        if self.election is not None:
+            self.election.reflector.step(self._stopping)
+        if self.watch.synced:
             if not self._has_stepped:
                 self._has_stepped = True
-                self._memory.siblings.read_watches = partial(workers.watch.step, self._stopping)
-                workers.waker.wake_untracked_pods()
-            workers.poller.step()
-        workers.holds.step(self._stopping)
-        workers.expirer.step()
+                self.memory.siblings.read_watches = partial(self.watch.step, self._stopping)
+                self.waker.wake_untracked_pods()
+            self.poller.step()
+        self.holds.step(self._stopping)
+        self.expirer.step()
         self._update_plan_and_kept_room()
         self._index_pods()
-        if not only_shows_page(self._memory):
-            workers.lease.step()
-        workers.waker.step()
+        if not only_shows_page(self.memory):
+            self.lease.step()
+        self.waker.step()
 
     def stir(self) -> None:
         """Wake the loops that sleep."""
@@ -114,63 +106,60 @@ class BackgroundWork:
 
     def _tasks(self) -> dict[str, Task]:
         """Return the tasks by the names that their threads and crash reports have."""
-        workers = self._workers
         optional: dict[str, Task] = {}
-        if workers.admin is not None:
-            optional["admin"] = workers.admin.run
-        if workers.election is not None:
-            optional["election"] = workers.election.reflector.run
+        if self.admin is not None:
+            optional["admin"] = self.admin.run
+        if self.election is not None:
+            optional["election"] = self.election.reflector.run
         return optional | {
-            "age": workers.expirer.run,
-            "drains": workers.holds.run,
+            "age": self.expirer.run,
+            "drains": self.holds.run,
             "lease": self._keep_lease,
             "pins": self._follow_pins,
             "plans": self._follow_plans,
             "poll": self._poll,
-            "policy": workers.policy_file.run,
-            "queries": workers.prober.run,
+            "policy": self.policy_file.run,
+            "queries": self.prober.run,
             "settle": self._freeze_heap,
-            "wake": partial(workers.waker.run, idler=self.placement_idler),
+            "wake": partial(self.waker.run, idler=self.placement_idler),
         }
 
     def _has_plan_or_waiting_pods(self) -> bool:
-        plans = self._memory.plans
-        waiting_pods = self._memory.waiting_pods
+        plans = self.memory.plans
+        waiting_pods = self.memory.waiting_pods
         return bool(plans.active_plan.obeyed or plans.waiting or plans.preempting or waiting_pods.sleepers())
 
     def _lease_may_change(self) -> bool:
         """Return whether the Lease's annotations may change without a watch event."""
-        return not (self._workers.lease.idle or only_shows_page(self._memory))
+        return not (self.lease.idle or only_shows_page(self.memory))
 
     def _poll(self, stop: threading.Event) -> None:
         """Poll the signal sources, starting once the nodes are synced.
 
         An earlier poll would match no series and waste a whole polling interval.
         """
-        workers = self._workers
-        while not workers.watch.synced and not stop.wait(0.1):
+        while not self.watch.synced and not stop.wait(0.1):
             pass
         if not stop.is_set():
-            workers.poller.poll()
-            workers.waker.wake_untracked_pods()
-            workers.poller.run(stop)
+            self.poller.poll()
+            self.waker.wake_untracked_pods()
+            self.poller.run(stop)
 
     def _keep_lease(self, stop: threading.Event) -> None:
         """Keep renewing the replica's Lease, and give it up at the end."""
-        lease = self._workers.lease
         self._wait_briefly_for_sync(stop)
         while not stop.is_set():
-            if only_shows_page(self._memory):
+            if only_shows_page(self.memory):
                 self.lease_idler.wait(stop, _LEASE_EVERY)
             else:
-                lease.step()
-                self.lease_idler.wait(stop, _LEASE_EVERY, at_most=lease.due_in)
-        if not only_shows_page(self._memory):
-            lease.give_up()
+                self.lease.step()
+                self.lease_idler.wait(stop, _LEASE_EVERY, at_most=self.lease.due_in)
+        if not only_shows_page(self.memory):
+            self.lease.give_up()
 
     def _wait_briefly_for_sync(self, stop: threading.Event) -> None:
-        deadline = self._clock.monotonic() + _SYNC_WITHIN
-        while not self._workers.watch.synced and self._clock.monotonic() < deadline and not stop.wait(_LEASE_EVERY):
+        deadline = self.clock.monotonic() + _SYNC_WITHIN
+        while not self.watch.synced and self.clock.monotonic() < deadline and not stop.wait(_LEASE_EVERY):
             pass
 
     def _follow_plans(self, stop: threading.Event) -> None:
@@ -178,8 +167,8 @@ class BackgroundWork:
             self._update_plan_and_kept_room()
 
     def _update_plan_and_kept_room(self) -> None:
-        self._memory.plans.step(self._server_clock.monotonic())
-        self._memory.room.step(synced=knows_cluster(self._workers.watch))
+        self.memory.plans.step(self.server_clock.monotonic())
+        self.memory.room.step(synced=knows_cluster(self.watch))
 
     def _follow_pins(self, stop: threading.Event) -> None:
         """Track pinned and preferred nodes.
@@ -187,14 +176,12 @@ class BackgroundWork:
         Indexing all pods takes seconds. An active plan must not wait for that, so this has its own thread.
         """
         while not self.placement_idler.wait(stop, _PINS_EVERY):
-            if not only_shows_page(self._memory):
+            if not only_shows_page(self.memory):
                 self._index_pods()
 
     def _index_pods(self) -> None:
-        memory = self._memory
-        watch = self._workers.watch
-        memory.pins.step(synced=knows_cluster(watch), now=self._server_clock.monotonic())
-        memory.detours.preferences.step(wanted=watch.synced)
+        self.memory.pins.step(synced=knows_cluster(self.watch), now=self.server_clock.monotonic())
+        self.memory.detours.preferences.step(wanted=self.watch.synced)
 
     def _freeze_heap(self, stop: threading.Event) -> None:
         """Periodically run the garbage collector and `gc.freeze()` the surviving objects.
@@ -203,7 +190,7 @@ class BackgroundWork:
         """
         gc.set_threshold(*_GC_THRESHOLDS)
         while True:
-            pause = _FREEZE_EVERY if self._workers.watch.synced else _FREEZE_WHILE_LISTING
+            pause = _FREEZE_EVERY if self.watch.synced else _FREEZE_WHILE_LISTING
             COLLECTOR.set_aside()
             if stop.wait(pause):
                 return

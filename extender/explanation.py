@@ -3,7 +3,8 @@
 It uses the same view as a real call. It records no claim or hold, so asking never changes where a pod goes.
 """
 
-from collections.abc import Mapping, Sequence
+import math
+from collections.abc import Mapping
 from typing import Any
 
 from extender.handler import ExtenderHandler
@@ -12,37 +13,35 @@ from policies.placement.explanation import ask_filter, describe_placement
 from policies.plans.pod_view import PodPlanView
 from policies.values.cluster import Node
 from policies.values.pods import Pod
+from policies.values.signals import SignalHistory
 
 
 def explain(
-    pod: Pod,
-    names: Sequence[str],
-    *,
-    handler: ExtenderHandler,
-    nodes: NodeScoreCache,
-    objects: Mapping[str, Node] | None = None,
+    pod: Pod, objects: Mapping[str, Node], *, handler: ExtenderHandler, nodes: NodeScoreCache
 ) -> dict[str, Any]:
-    """Return the filter and prioritize results for the named nodes, with reasons, without recording anything."""
+    """Return the filter and prioritize results for some nodes, with reasons, without recording anything."""
     # Real filter calls wait for the lock, so the nodes' scores are read before it is taken.
-    standings = {name: nodes.standing(name) for name in names}
+    standings = {name: nodes.standing(name) for name in objects}
     with handler.lock:
         view = handler.view_with_consolidation(pod)
-        answer = ask_filter(pod, names, view, standings.get)
+        answer = ask_filter(pod, list(objects), view, standings.get)
         plan = _describe_plan(view.plan)
         promises = _describe_promises(view.plan)
-    node_objects = objects or {name: Node(name=name) for name in names}
-    described = describe_placement(answer, node_objects, standings.get)
+    described = describe_placement(answer, objects, standings.get)
     for row in described["nodes"]:
         row["promised"] = promises.get(row["node"])
-        _add_measurements(row, nodes)
+        _add_measurements(row, nodes.readings.history)
     return described | {"plan": plan}
 
 
-def _add_measurements(row: dict[str, Any], nodes: NodeScoreCache) -> None:
-    """Add the measured value and its age to each resource in a node's row."""
-    for resource, measured in nodes.measured(row["node"]).items():
-        if resource in row["resources"]:
-            row["resources"][resource] |= {"measured": measured.value, "age": measured.age}
+def _add_measurements(row: dict[str, Any], history: SignalHistory) -> None:
+    """Add the last poll's raw value, and its age in seconds at that time, to each resource in a node's row."""
+    for resource, described in row["resources"].items():
+        described |= {"measured": None, "age": None}
+        readings = history.resources.get(resource)
+        if readings is not None and (at := readings.node.row.get(row["node"])) is not None:
+            age = float(readings.node.ages[at, -1])
+            described |= {"measured": readings.node.newest(row["node"]), "age": None if math.isnan(age) else age}
 
 
 def _describe_plan(plan_view: PodPlanView | None) -> Mapping[str, Any] | None:

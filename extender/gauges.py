@@ -76,7 +76,16 @@ class Gauges(Collector):
         yield from self._totals.collect()
 
     def _descheduler(self) -> Iterator[Metric]:
-        yield self._descheduler_state()
+        states = GaugeMetricFamily(
+            "bayplan_descheduler_state",
+            "State reported by the descheduler: 1 for the current state, 0 for the others.",
+            labels=["state"],
+        )
+        current = self._memory.reports.status.state_at(self._clock.now())
+        if current is not None:
+            for state in (*State, STALE):
+                states.add_metric([str(state)], float(state == current))
+        yield states
         yield GaugeMetricFamily(
             "bayplan_descheduler_namespace_stopped",
             "1 while the descheduler reports a namespace whose pods do not start.",
@@ -253,19 +262,6 @@ class Gauges(Collector):
         text = "Nodes that cannot be emptied anyway, and are preferred for pods that can never move."
         count = None if index is None else len(index.weights)
         yield GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=count)
-
-    def _descheduler_state(self) -> Metric:
-        states = GaugeMetricFamily(
-            "bayplan_descheduler_state",
-            "State reported by the descheduler: 1 for the current state, 0 for the others.",
-            labels=["state"],
-        )
-        current = self._memory.reports.status.state_at(self._clock.now())
-        if current is None:
-            return states
-        for state in (*State, STALE):
-            states.add_metric([str(state)], float(state == current))
-        return states
 
     def _records_and_totals(self) -> Iterator[Metric]:
         """Export the eviction records and the descheduler's totals.

@@ -11,43 +11,31 @@ A preempt call takes the same steps. A prioritize call scores the nodes, and nev
 """
 
 import logging
-import threading
-from collections.abc import Callable, Collection, Mapping, Sequence
-from contextlib import AbstractContextManager
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from itertools import starmap
 from operator import itemgetter
-from typing import Any, Final, NamedTuple, Protocol
+from typing import Final, NamedTuple
 
-from extender.caches import CompiledPolicy, CompiledPolicyCache, PodDecoder, RecordCache
+from extender.caches import CompiledPolicy, PodDecoder
 from extender.http.codec import Victims
 from extender.http.packed_calls import filter_packed, score_fullest, score_packed
-from extender.http.packed_names import IndexedNames, NodeTable, Scores
-from extender.plans.tracker import PlanTracker
-from extender.trackers.consolidation import PinTracker
-from extender.trackers.replicas import ReplicaTracker
-from extender.trackers.reservations import ReservationTracker
-from extender.trackers.siblings import SiblingTracker
-from extender.waiting.detours import DetourTracker
-from extender.waiting.pods import WaitingPods
-from extender.waiting.vetoes import Veto, VetoedPods
-from policies.buoyancy.ranking import Ratings
+from extender.http.packed_names import IndexedNames, Scores
+from extender.replica_state import ReplicaState
+from extender.waiting.vetoes import Veto
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.placement.filter import FilterDecision, PlacementView, decide_filter, hold_left
 from policies.placement.filter_reasons import Reason
 from policies.placement.immovable_pods import CHOSEN_SCORE, Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption
-from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
+from policies.placement.preempt import PreemptDecision, decide_preempt
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.siblings import Siblings
 from policies.plans.pod_view import PodPlanView, plan_may_come
 from policies.scope import STEERING_STATES, confining_nodes, owners, steered_nodes
-from policies.values.cluster import Node
 from policies.values.evictions import SETTLES_AFTER, EvictionRecord
 from policies.values.pods import Pod
-from policies.values.signals import NodeStanding
-from sources.kube.rollbacks import OpenRollbacks
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.judging")
@@ -63,57 +51,6 @@ _NEXT_SAMPLE_AFTER: Final = 1.0
 _ON_DETOUR: Final = "vetoed: the pod fits, and has only skipped a sample of the nodes"
 
 
-class NodeScoreSource(Protocol):
-    """The part of `NodeScoreCache` that the handler uses."""
-
-    @property
-    def ratings(self) -> Ratings: ...
-
-    @property
-    def lines(self) -> Mapping[str, str]:
-        """Return pre-encoded prioritize reply entries for the nodes that have all their signals."""
-        ...
-
-    @property
-    def table(self) -> NodeTable:
-        """Return the table in which the scores of packed node names are looked up."""
-        ...
-
-    def standing(self, node: str) -> NodeStanding | None: ...
-
-    def option(self, node: str, victims: Victims) -> PreemptionOption:
-        """Return a node as a candidate for preemption."""
-        ...
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class HandlerState:
-    """The state from which kube-scheduler's calls are answered."""
-
-    compiled_policies: CompiledPolicyCache
-    nodes: NodeScoreSource
-    records: RecordCache
-    waiting_pods: WaitingPods
-    clock: Clock
-    plans: PlanTracker
-    # Setting this event asks kube-scheduler to retry the waiting pods.
-    nudged: threading.Event
-    # When a pod, given by UID, was first seen unschedulable. It is used if its PodScheduled condition has no time.
-    refused_at: Callable[[str], float | None]
-    # The nodes where a pod would use room that `plan.keepRoom` keeps for larger pods.
-    kept_room: Callable[[Pod], Sequence[str]]
-    # Whether a pod's expected load would overload a node.
-    would_overload: Callable[[Pod, str], bool]
-    replicas: ReplicaTracker
-    siblings: SiblingTracker
-    vetoes: VetoedPods
-    reservations: ReservationTracker
-    detours: DetourTracker
-    rollbacks: OpenRollbacks
-    pins: PinTracker
-    node_objects: Mapping[str, Node]
-
-
 class PreferredScores(NamedTuple):
     """The scores for a pod that consolidation has a wish for, and the node that they favour, if any."""
 
@@ -124,8 +61,10 @@ class PreferredScores(NamedTuple):
 class ExtenderHandler:
     """Answers filter, prioritize and preempt calls. Thread-safe."""
 
-    def __init__(self, state: HandlerState) -> None:
+    def __init__(self, state: ReplicaState, clock: Clock) -> None:
         self._state = state
+        self._clock = clock
+        self.lock = state.plans.lock  # keeps the plan and its claims unchanged while a view is in use
 
     def filter(self, pod: Pod, names: Collection[str]) -> FilterDecision:
         """Decide which of the nodes pass the filter for a pod, and record whether the pod has to wait."""
@@ -136,7 +75,7 @@ class ExtenderHandler:
             self._record_claims(pod, view, decision, checked_part)
         # The next replica may be scored before this one is bound. It must know of this one to keep the workload spread.
         if decision.passed and decision.exempt is None and view.ratings.ranking is not None:
-            self._state.siblings.passed_filter(pod, now=self._state.clock.monotonic())
+            self._state.siblings.passed_filter(pod, now=self._clock.monotonic())
         self._schedule_retry(pod, view, decision)
         if _LOG.isEnabledFor(logging.DEBUG):
             _log_decision(pod, decision, asked=len(names))
@@ -149,10 +88,10 @@ class ExtenderHandler:
         state = self._state
         # kube-scheduler may have offered only a sample of the nodes. If the pod belongs on a node outside the sample,
         # it is refused the whole sample. We call that a detour.
-        if not view.kept_unbound and (decision := state.detours.filter(pod, names, view, now=state.clock.monotonic())):
+        if not view.kept_unbound and (decision := state.detours.filter(pod, names, view, now=self._clock.monotonic())):
             return decision, None
         # The names of a large request stay packed in its bytes, since making thousands of strings is slow.
-        if isinstance(names, IndexedNames) and (packed := filter_packed(pod, names, view, state.nodes.table)):
+        if isinstance(names, IndexedNames) and (packed := filter_packed(pod, names, view, state.scores.table)):
             return packed
         return decide_filter(pod, names, view), None
 
@@ -164,7 +103,7 @@ class ExtenderHandler:
         # Of packed names, every node that matters to the plan was checked one by one. That part is enough for the
         # plan's tracker, which would otherwise unpack thousands of names.
         decision_for_plan = checked_part or decision
-        state.plans.answered(view.plan, pod, decision_for_plan, now=state.clock.monotonic())
+        state.plans.answered(view.plan, pod, decision_for_plan, now=self._clock.monotonic())
         # A pod that skips a sample was given no node, but it is still on its way to one.
         skips_sample = Reason.SAMPLE in decision.refused
         if not decision.passed and not skips_sample:
@@ -172,7 +111,7 @@ class ExtenderHandler:
         if view.reserved.own is not None:
             state.reservations.claim(view.reserved.own, pod, on_detour=skips_sample)
         if decision.exempt is None and self._replaces_last(pod):
-            state.replicas.found_place(pod, preempts=False, now=state.clock.now())
+            state.replicas.found_place(pod, preempts=False, now=self._clock.now())
 
     def _schedule_retry(self, pod: Pod, view: PlacementView, decision: FilterDecision) -> None:
         """Note when kube-scheduler should try the pod again, if the pod may have to wait."""
@@ -228,14 +167,16 @@ class ExtenderHandler:
         """Score the nodes as consolidation wishes, and remember the favoured node for the pods that follow."""
         with self.lock:
             view = replace(self.view(pod), gathering=gathering, packing=packing)
-            if isinstance(names, IndexedNames) and (packed := score_fullest(pod, names, view, self._state.nodes.table)):
+            if isinstance(names, IndexedNames) and (
+                packed := score_fullest(pod, names, view, self._state.scores.table)
+            ):
                 preferred = PreferredScores(*packed)
             else:
                 scores = decide_prioritize(pod, names, view)
                 chosen = [*names][scores.index(CHOSEN_SCORE)] if CHOSEN_SCORE in scores else None
                 preferred = PreferredScores(scores, chosen)
         if preferred.node is not None:
-            self._state.pins.chose(pod, preferred.node, now=self._state.clock.monotonic())
+            self._state.pins.chose(pod, preferred.node, now=self._clock.monotonic())
         return preferred
 
     def view_with_consolidation(self, pod: Pod) -> PlacementView:
@@ -245,7 +186,7 @@ class ExtenderHandler:
 
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
-        nodes = self._state.nodes
+        nodes = self._state.scores
         if self._state.compiled_policies.current.scope.exemption(pod) is not None:
             return None
         return score_packed(names, nodes.table, nodes.ratings, pod, siblings_of=self._siblings_after_wait)
@@ -258,7 +199,7 @@ class ExtenderHandler:
         """Return the prioritize scores as cached JSON entries, or None if any score has to be computed."""
         if self._state.compiled_policies.current.scope.exemption(pod) is not None:
             return None
-        lines = self._state.nodes.lines
+        lines = self._state.scores.lines
         try:
             # `itemgetter` is a third quicker than a loop, but gives no tuple for a single key.
             return [*itemgetter(*names)(lines)] if len(names) > 1 else [lines[name] for name in names]
@@ -268,13 +209,13 @@ class ExtenderHandler:
     def preempt(self, pod: Pod, candidates: Mapping[str, Victims]) -> PreemptDecision:
         if self._state.detours.vetoes(pod, candidates):
             return PreemptDecision(veto=_ON_DETOUR)
-        options = [*starmap(self._state.nodes.option, candidates.items())]
+        options = [*starmap(self._state.scores.option, candidates.items())]
         with self.lock:
             view = self._preemption_view(pod, candidates)
             decision = decide_preempt(pod, options, view)
             if view.replaces_last and decision.kept:
-                self._state.replicas.found_place(pod, preempts=True, now=self._state.clock.now())
-            self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
+                self._state.replicas.found_place(pod, preempts=True, now=self._clock.now())
+            self._state.plans.preempts(view.plan, pod, decision.kept, now=self._clock.monotonic())
         if decision.kept:
             self._state.detours.forget(pod.uid)
         if decision.held:
@@ -286,12 +227,12 @@ class ExtenderHandler:
         if decision.kept or not candidates or blocked_temporarily or no_node_left_due_to_load:
             self._state.vetoes.forget(pod.uid)
         else:
-            self._state.vetoes.add(Veto(pod, candidates, at=self._state.clock.monotonic()))
+            self._state.vetoes.add(Veto(pod, candidates, at=self._clock.monotonic()))
         return decision
 
     def node_to_preempt_on(self, pod: Pod, candidates: Mapping[str, Victims]) -> str | None:
         """Return the node that a preempt call would get now, or None for a veto. No claim or hold is recorded."""
-        options = [*starmap(self._state.nodes.option, candidates.items())]
+        options = [*starmap(self._state.scores.option, candidates.items())]
         with self.lock:
             decision = decide_preempt(pod, options, self._preemption_view(pod, candidates))
         return next(iter(decision.kept), None)
@@ -306,7 +247,7 @@ class ExtenderHandler:
             view,
             plan_first=plan_first and view.preemption is None,
             # Here "passing" means that the pod is blocked only temporarily, and not that a node passed the filter.
-            passing=state.plans.passes(view.plan, pod, candidates, now=state.clock.monotonic()),
+            passing=state.plans.passes(view.plan, pod, candidates, now=self._clock.monotonic()),
             replaces_last=self._replaces_last(pod),
             may_wait_for_load=state.vetoes.can_wake or not state.compiled_policies.current.policy.ranks_by_risk,
         )
@@ -315,15 +256,10 @@ class ExtenderHandler:
         """Return the state needed to decide on a pod's placement. It is valid only while `lock` is held."""
         state = self._state
         settings = state.compiled_policies.current.policy.plan
-        plan_view = state.plans.plan_view(pod, most_held=settings.max_held, now=state.clock.monotonic())
-        kept_room = state.kept_room(pod) if settings.keep_room else ()
-        reserved = state.reservations.view(pod, now=state.clock.now())
+        plan_view = state.plans.plan_view(pod, most_held=settings.max_held, now=self._clock.monotonic())
+        kept_room = state.room.kept.closed_to(pod) if settings.keep_room else ()
+        reserved = state.reservations.view(pod, now=self._clock.now())
         return self._view(pod, plan=plan_view, kept_room=kept_room, reserved=reserved)
-
-    @property
-    def lock(self) -> AbstractContextManager[Any]:
-        """The lock that keeps the plan and its claims unchanged while a view is in use."""
-        return self._state.plans.lock
 
     def _view(
         self,
@@ -341,32 +277,35 @@ class ExtenderHandler:
         return PlacementView(
             scope=compiled.scope,
             buoyancy=compiled.policy.buoyancy,
-            ratings=state.nodes.ratings,
+            ratings=state.scores.ratings,
             steered=self._steered(records, compiled),
             hold_over=self._hold_left(pod, compiled) <= 0,
             # The last filter call left the pod no node, at least partly because of load.
             emptied=waiting is not None and waiting.asleep and waiting.overloaded,
             plan=plan,
-            kept_unbound=state.rollbacks.keep_unbound(pod, now=state.clock.now()),
+            kept_unbound=state.rollbacks.keep_unbound(pod, now=self._clock.now()),
             kept_room=kept_room,
-            preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
-            confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),
+            preemption=expected_preemption(pod, records, now=self._clock.now()) if records else None,
+            confined_to=confining_nodes(records, now=self._clock.now()) if records else frozenset(),
             reserved=reserved,
-            would_overload=state.would_overload,
-            nodes=state.node_objects,
+            would_overload=self._would_overload,
+            nodes=state.cache.nodes,
             siblings_of=self._siblings_of,
         )
 
+    def _would_overload(self, pod: Pod, node: str) -> bool:
+        return self._state.scores.would_overload(pod, node, records=self._state.records.of(owners(pod)))
+
     def _siblings_of(self, pod: Pod) -> Siblings:
-        return self._state.siblings.siblings_of(pod, now=self._state.clock.monotonic())
+        return self._state.siblings.siblings_of(pod, now=self._clock.monotonic())
 
     def _siblings_after_wait(self, pod: Pod) -> Siblings:
-        return self._state.siblings.siblings_after_wait(pod, now=self._state.clock.monotonic())
+        return self._state.siblings.siblings_after_wait(pod, now=self._clock.monotonic())
 
     def _replaces_last(self, pod: Pod) -> bool:
         """Return whether the pod's workload has no other replica that stays."""
         records = self._state.records.of(owners(pod))
-        now = self._state.clock.now()
+        now = self._clock.now()
         # The watch may still show a replica that has just been evicted. It must not count as one that stays.
         evicted = {
             record.pod_uid
@@ -382,7 +321,7 @@ class ExtenderHandler:
         """
         policy = self._state.compiled_policies.current.policy
         plans = self._state.plans
-        now = self._state.clock.monotonic()
+        now = self._clock.monotonic()
         if not policy.plan.before_preemption:
             return False
         if not plan_may_come(policy, leader_silent_for=plans.leader_silent_for(now)):
@@ -397,22 +336,22 @@ class ExtenderHandler:
         if not records:
             return {}
         avoid = compiled.policy.steering.avoid_source
-        return steered_nodes(records, now=self._state.clock.now(), avoid_source=avoid)
+        return steered_nodes(records, now=self._clock.now(), avoid_source=avoid)
 
     def _hold_left(self, pod: Pod, compiled: CompiledPolicy) -> float:
         """Return the seconds for which the pod may still be refused every node."""
         waiting = self._state.waiting_pods.of(_key(pod))
-        held_for = None if waiting is None else self._state.clock.monotonic() - waiting.since
+        held_for = None if waiting is None else self._clock.monotonic() - waiting.since
         return self._wait_left(pod, compiled.policy.buoyancy.max_hold, held_for)
 
     def _wait_left(self, pod: Pod, longest: float, held_for: float | None) -> float:
         """Return how much is left of a wait of `longest` seconds. Time spent unschedulable counts as waiting too."""
-        since = self._state.refused_at(pod.uid) if pod.refused_at is None else pod.refused_at
-        unschedulable_for = None if since is None else self._state.clock.now() - since - _TIMESTAMP_RESOLUTION
+        since = self._state.cache.refused_at(pod.uid) if pod.refused_at is None else pod.refused_at
+        unschedulable_for = None if since is None else self._clock.now() - since - _TIMESTAMP_RESOLUTION
         return hold_left(max_hold=longest, held_for=held_for, unschedulable_for=unschedulable_for)
 
     def _retry_after(self, pod: Pod, seconds: float) -> None:
-        now = self._state.clock.monotonic()
+        now = self._clock.monotonic()
         retry_at = now + seconds
         self._state.waiting_pods.refuse(
             _key(pod), now=now, until=retry_at, asleep=True, wakes=retry_at, overloaded=False
@@ -424,10 +363,10 @@ class ExtenderHandler:
         The pod is retried when the hold ends, or earlier if it no longer has to avoid the source node of an eviction.
         """
         compiled = self._state.compiled_policies.current
-        now = self._state.clock.monotonic()
+        now = self._clock.monotonic()
         until = now + self._hold_left(pod, compiled)
         avoid_for = compiled.policy.steering.avoid_source
-        avoidance_left = [evicted_at + avoid_for - self._state.clock.now() for evicted_at in view.steered.values()]
+        avoidance_left = [evicted_at + avoid_for - self._clock.now() for evicted_at in view.steered.values()]
         wakes = min([until, *(now + seconds for seconds in avoidance_left)])
         self._state.waiting_pods.refuse(
             _key(pod), now=now, until=until, asleep=asleep, wakes=wakes, overloaded=overloaded
@@ -438,7 +377,7 @@ class ExtenderHandler:
 
         The pod was not yet recorded as waiting at that moment, so the recovery itself did not trigger a retry.
         """
-        overloaded = self._state.nodes.ratings.below
+        overloaded = self._state.scores.ratings.below
         if any(name not in overloaded for name in decision.refused[Reason.BUOYANCY]):
             self._state.nudged.set()
 

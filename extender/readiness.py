@@ -8,18 +8,19 @@ import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from itertools import starmap
-from typing import Final
+from typing import Any, Final
 
-from extender.http.admin import Readiness
+from extender.http.open_calls import OpenCalls
 from extender.own_pdb import is_kept_in_vain
 from extender.replica_state import ReplicaState
 from extender.scores.polling import Poller
 from extender.scores.standby import Standby
-from extender.waiting.requeue import OwnPod, Waker
+from extender.waiting.requeue import Waker
 from policies.values.messages import RemarkCause, cause_of, prefixed, with_cause
-from sources.kube.heartbeats import ReplicaLease
+from sources.kube.heartbeats import Replica, ReplicaLease
 from sources.kube.informers import ClusterWatch
 from sources.policy_file import PolicyFile
+from sources.prometheus.usage import METER
 from sources.runtime import Clock, Health
 from sources.signals.prober import Prober
 
@@ -38,11 +39,13 @@ def only_shows_page(memory: ReplicaState) -> bool:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class ReadinessChecks:
+class Readiness:
     """Asks the parts of a replica how they are doing."""
 
     memory: ReplicaState
-    own_pod: OwnPod
+    replica: Replica
+    health: Health
+    calls: OpenCalls
     watch: ClusterWatch
     lease: ReplicaLease
     poller: Poller
@@ -54,29 +57,45 @@ class ReadinessChecks:
     draining: threading.Event
     clock: Clock
 
-    def as_readiness(self, health: Health) -> Readiness:
-        """Return the checks in the form that the admin listener serves."""
-        return Readiness(
-            compiled_policies=self.memory.compiled_policies,
-            health=health,
-            conditions={
-                "nodes and pods are known": lambda: knows_cluster(self.watch),
-                "own Lease is renewed": lambda: only_shows_page(self.memory) or self.lease.fresh,
-                "TLS files can be used": lambda: not self.tls_trouble(),
-                "not stopping": lambda: not self.draining.is_set(),
-                "own PDB blocks no drain": lambda: not self._blocks_drain(),
+    def lacking(self) -> tuple[str, ...]:
+        """Return the names of the unmet conditions."""
+        blocks_drain = is_kept_in_vain(self.memory.cache, namespace=self.replica.namespace, name=self.replica.name)
+        conditions = {
+            "nodes and pods are known": knows_cluster(self.watch),
+            "own Lease is renewed": only_shows_page(self.memory) or self.lease.fresh,
+            "TLS files can be used": not self.tls_trouble(),
+            "not stopping": not self.draining.is_set(),
+            "own PDB blocks no drain": not blocks_drain,
+        }
+        return tuple(name for name, holds in conditions.items() if not holds)
+
+    def remarks(self) -> list[str]:
+        """Return each problem that does not affect readiness once, such as a failing query or an invalid policy."""
+        return list(dict.fromkeys(self._remarks()))
+
+    def report(self) -> dict[str, Any]:
+        """Return the body of `/readyz`. On standby, signals are not reported."""
+        standby = self.standby.outdated
+        lacking = self.lacking()
+        remarks = self.remarks()
+        return {
+            "ready": not lacking,
+            "lacking": list(lacking),
+            "policyHash": self.memory.compiled_policies.current.digest,
+            "plan": self.memory.plans.active_plan.version,
+            "resources": {} if standby else self.memory.scores.coverage.describe(self._resources()),
+            "awaitsSignals": not standby and self.awaits_signals(),
+            "standby": standby,
+            "prometheus": METER.recent(),
+            "remarks": remarks,
+            "remarkCauses": [cause_of(text) or RemarkCause.OTHER for text in remarks],
+            "tasks": {
+                name: {"state": task.state.value, "restarts": task.restarts, "detail": task.detail}
+                for name, task in sorted(self.health.tasks().items())
             },
-            remarks=lambda: dict.fromkeys(self._remarks()),
-            plan=lambda: self.memory.plans.active_plan.version,
-            resources=lambda: self.memory.scores.coverage.describe(self._resources()),
-            awaits_signals=self._awaits_signals,
-            standby=lambda: self.standby.outdated,
-        )
+        }
 
-    def _blocks_drain(self) -> bool:
-        return is_kept_in_vain(self.memory.cache, namespace=self.own_pod.namespace, name=self.own_pod.name)
-
-    def _awaits_signals(self) -> bool:
+    def awaits_signals(self) -> bool:
         """Return whether the first readings are still to come, and nothing has failed so far."""
         scores = self.memory.scores
         if scores.readings.history.failures or self.poller.sources.troubles() or self.prober.findings():

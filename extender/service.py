@@ -15,28 +15,27 @@ from typing import Any, Final
 
 from flask import Flask
 
-from extender.background import BackgroundWork, Workers
+from extender.background import BackgroundWork
 from extender.caches import CompiledPolicy
 from extender.explanation import explain
 from extender.gauges import Gauges
-from extender.handler import ExtenderHandler, HandlerState
-from extender.http.admin import AdminServer, Readiness, create_admin_app
+from extender.handler import ExtenderHandler
+from extender.http.admin import AdminServer, create_admin_app
 from extender.http.app import create_app
 from extender.http.open_calls import OpenCalls
 from extender.lease import PlanAcknowledgement
 from extender.page.drains import HoldWatch
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
-from extender.readiness import ReadinessChecks, only_shows_page
+from extender.readiness import Readiness, only_shows_page
 from extender.replica_state import ReplicaState, WatchDispatcher, watched_kinds
 from extender.scores.polling import Poller, SignalExpirer, SignalSourceConfig, Sources
 from extender.scores.standby import SchedulerLease, Standby
-from extender.waiting.requeue import OwnPod, Waker
+from extender.waiting.requeue import Waker
 from extender.waiting.requeue_after_veto import VetoWaker
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.placement.explanation import describe_nodes
-from policies.scope import owners
 from policies.values.cluster import NODES, PLANS, PODS, RECORDS, SLOTS
 from policies.values.drains import EvictionHold
 from policies.values.pods import Pod
@@ -99,6 +98,7 @@ class ExtenderService:
     def __init__(self, deps: ExtenderDependencies) -> None:
         # What all parts share.
         self._deps = deps
+        self._replica = Replica(deps.namespace, deps.identity)
         self._draining = threading.Event()
         self.health = Health(deps.clock)
         self.memory = ReplicaState(self._compile(deps.policy_file.current))
@@ -106,7 +106,7 @@ class ExtenderService:
         self._api = TimedApi(deps.api, self._clock)
 
         # What decides about pods, and has the refused ones retried.
-        self._handler = self._make_handler()
+        self._handler = ExtenderHandler(self.memory, self._clock)
         self._waker = self._make_waker()
 
         # What keeps the memory current, and tells the descheduler what this replica knows.
@@ -123,7 +123,7 @@ class ExtenderService:
 
         # What kube-scheduler and operators call.
         calls = OpenCalls(deps.clock)
-        self.readiness = replace(self._make_readiness(), hanging=calls.hanging)
+        self.readiness = self._make_readiness(calls)
         self._register_metrics()
         self.app: Flask = create_app(
             self._handler, self.memory.metrics, clock=deps.clock, on_call=self._standby.use, calls=calls
@@ -169,8 +169,7 @@ class ExtenderService:
         if not self._refresh():
             return {"error": _WAKING}
         pod = replace(pod, scheduler_name=scheduler or pod.scheduler_name)
-        objects = dict(self.memory.cache.nodes)
-        known = explain(pod, list(objects), handler=self._handler, nodes=self.memory.scores, objects=objects)
+        known = explain(pod, dict(self.memory.cache.nodes), handler=self._handler, nodes=self.memory.scores)
         return known | {"policyHash": self.memory.compiled_policies.current.digest}
 
     def nodes(self) -> dict[str, Any]:
@@ -206,39 +205,11 @@ class ExtenderService:
     def _compile(self, loaded: LoadedPolicy) -> CompiledPolicy:
         return CompiledPolicy.of(loaded.policy, digest=loaded.hash, own_namespace=self._deps.namespace)
 
-    def _make_handler(self) -> ExtenderHandler:
-        memory = self.memory
-        return ExtenderHandler(
-            HandlerState(
-                compiled_policies=memory.compiled_policies,
-                nodes=memory.scores,
-                node_objects=memory.cache.nodes,
-                would_overload=lambda pod, node: memory.scores.would_overload(
-                    pod, node, records=memory.records.of(owners(pod))
-                ),
-                records=memory.records,
-                waiting_pods=memory.waiting_pods,
-                plans=memory.plans,
-                clock=self._clock,
-                nudged=memory.nudged,
-                refused_at=memory.cache.refused_at,
-                kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
-                replicas=memory.replicas,
-                siblings=memory.siblings,
-                vetoes=memory.vetoes,
-                reservations=memory.reservations,
-                detours=memory.detours,
-                rollbacks=memory.rollbacks,
-                pins=memory.pins,
-            )
-        )
-
     def _make_waker(self) -> Waker:
-        own_pod = OwnPod(self._deps.namespace, self._deps.identity)
         vetoed = VetoWaker(
             self._api, self.memory, node_to_preempt_on=self._handler.node_to_preempt_on, clock=self._clock
         )
-        return Waker(self._api, own_pod, self.memory, clock=self._clock, vetoed=vetoed)
+        return Waker(self._api, self._replica, self.memory, clock=self._clock, vetoed=vetoed)
 
     def _is_spare(self) -> bool:
         """Return whether no scheduler uses this replica's scores, so that it may go on standby and poll rarely."""
@@ -313,35 +284,23 @@ class ExtenderService:
         return Targets.of(policy, nodes=dict(cache.nodes), pods=cache.pods(), at=self._clock.latest())
 
     def _make_lease(self) -> ReplicaLease:
-        replica = Replica(self._deps.namespace, self._deps.identity)
         # Use the API server's clock, so that one read of the Lease shows whether this replica is alive.
         server_time = self._watch.server_time
         api = TimedApi(self._api, server_time)
-        return ReplicaLease(api, replica, clock=server_time, word=self._make_acknowledgement())
-
-    def _make_acknowledgement(self) -> PlanAcknowledgement:
-        return PlanAcknowledgement(
-            self.memory.plans,
-            synced=lambda: self._watch.synced,
-            clock=self._clock,
-            schedulers=lambda: self.memory.compiled_policies.current.policy.scope.scheduler_names,
-            reservations=self._known_reservations,
-            enforce=lambda: self.memory.compiled_policies.current.policy.enforce,
-        )
-
-    def _known_reservations(self) -> list[str]:
-        now = self._clock.now()
-        return [*self.memory.reservations.known(now=now), *self.memory.rollbacks.acknowledgements(now=now)]
+        word = PlanAcknowledgement(self.memory, synced=lambda: self._watch.synced, clock=self._clock)
+        return ReplicaLease(api, self._replica, clock=server_time, word=word)
 
     def _heard_hold(self, before: EvictionHold | None, after: EvictionHold | None) -> None:
         self.memory.rollbacks.heard(before, after, now=self._clock.now())
         if after is not None and after.rollback is not None:
             self._background.lease_idler.stir()
 
-    def _make_readiness(self) -> Readiness:
-        checks = ReadinessChecks(
+    def _make_readiness(self, calls: OpenCalls) -> Readiness:
+        return Readiness(
             memory=self.memory,
-            own_pod=OwnPod(self._deps.namespace, self._deps.identity),
+            replica=self._replica,
+            health=self.health,
+            calls=calls,
             watch=self._watch,
             lease=self._lease,
             poller=self._poller,
@@ -353,10 +312,9 @@ class ExtenderService:
             draining=self._draining,
             clock=self._clock,
         )
-        return checks.as_readiness(self.health)
 
     def _register_metrics(self) -> None:
-        gauges = Gauges(self.memory, self._deps.policy_file, clock=self._clock, standby=self.readiness.standby)
+        gauges = Gauges(self.memory, self._deps.policy_file, clock=self._clock, standby=lambda: self._standby.outdated)
         registry = self.memory.metrics.registry
         registry.register(GuardedCollector(self.health, *gauges.groups()))
         registry.register(CrashCollector("extender", self.health))
@@ -384,7 +342,11 @@ class ExtenderService:
             yield _WAKING.capitalize()
 
     def _make_background_work(self) -> BackgroundWork:
-        workers = Workers(
+        return BackgroundWork(
+            memory=self.memory,
+            health=self.health,
+            clock=self._deps.clock,
+            server_clock=self._clock,
             watch=self._watch,
             poller=self._poller,
             expirer=self._expirer,
@@ -395,7 +357,4 @@ class ExtenderService:
             election=self._election,
             holds=self._holds,
             admin=self.admin,
-        )
-        return BackgroundWork(
-            workers, self.memory, health=self.health, clock=self._deps.clock, server_clock=self._clock
         )

@@ -21,6 +21,7 @@ import numpy as np
 from extender.scores.polling import SubprocessSignalReader
 from extender.scores.reader_process import ReadServer
 from policies.buoyancy.expected_use import HISTORY_SPAN, HISTORY_STEP
+from policies.buoyancy.node_scores import NodeSlacks
 from policies.model.fields import seconds
 from policies.model.objectives import RANGES
 from policies.model.policy import Policy
@@ -501,7 +502,7 @@ def extender_reader(
     return SubprocessSignalReader(policy, inventory, start_worker=lambda _module: InProcessWorker(start))
 
 
-class InProcessSlacks:
+class InProcessSlacks(SlackPoller):
     """Computes objective slack with the extender's real code, but in this process instead of a child process."""
 
     def __init__(
@@ -517,13 +518,11 @@ class InProcessSlacks:
             sent = received_policy(settings["policy"])
             return SlackAggregator(sent, SimulatedPrometheus(sent, scraper), by_workload=settings["byWorkload"]).respond
 
-        self._poller = SlackPoller(
+        super().__init__(
             policy, pods, clock=clock, by_workload=by_workload, start_worker=lambda _module: InProcessWorker(start)
         )
 
-    def newest(self) -> Any:  # noqa: ANN401  # the poller's result type
-        self._poller.fold()
-        return self._poller.newest()
-
-    def failures(self) -> Mapping[str, str]:
-        return self._poller.failures()
+    def newest(self) -> NodeSlacks:
+        """Poll first, since no thread does."""
+        self.fold()
+        return super().newest()

@@ -6,8 +6,7 @@ It is a separate server in its own thread, so that probes need no TLS and do not
 import logging
 import re
 import threading
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
 from typing import Any, Final
 
 import orjson
@@ -16,14 +15,11 @@ from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_l
 from werkzeug.exceptions import HTTPException
 from werkzeug.serving import BaseWSGIServer, WSGIRequestHandler, make_server
 
-from extender.caches import CompiledPolicyCache
-from policies.values.messages import RemarkCause, cause_of
-from sources.crashes import Crash
+from extender.readiness import Readiness
+from policies.values.messages import RemarkCause
 from sources.listening import listen
 from sources.liveness import Liveness
 from sources.loopback import REMARKS_WITHHELD, is_loopback_request
-from sources.prometheus.usage import METER
-from sources.runtime import Health
 
 _LOG = logging.getLogger("extender.admin")
 
@@ -35,54 +31,6 @@ _LOOPBACK_ONLY: Final = (
 )
 # Names go into an API path that is requested with our credentials, so path traversal must be impossible.
 _NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]*[a-z0-9])?")
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Readiness:
-    """A replica's readiness conditions and diagnostics.
-
-    The replica is ready if all `conditions` hold; unmet conditions are reported by name. `remarks` returns problems
-    that do not affect readiness, such as failing queries or an invalid policy file. `plan` returns the version of the
-    plan in force, and `resources` how many nodes have a fresh value of each resource. `awaits_signals` returns whether
-    the first signals or their check are still to come, while none has failed. On `standby`, signals are not reported.
-    `hanging` returns the faults that need a restart at once.
-    """
-
-    compiled_policies: CompiledPolicyCache
-    health: Health
-    conditions: Mapping[str, Callable[[], bool]]
-    remarks: Callable[[], Iterable[str]]
-    plan: Callable[[], str | None] = lambda: None
-    resources: Callable[[], Mapping[str, Mapping[str, int]]] = dict
-    awaits_signals: Callable[[], bool] = lambda: False
-    standby: Callable[[], bool] = lambda: False
-    hanging: Callable[[], Sequence[Crash]] = tuple
-
-    def lacking(self) -> tuple[str, ...]:
-        """Return the names of the unmet conditions."""
-        return tuple(name for name, holds in self.conditions.items() if not holds())
-
-    def report(self) -> dict[str, Any]:
-        """Return the body of `/readyz`."""
-        standby = self.standby()
-        lacking = self.lacking()
-        remarks = list(self.remarks())
-        return {
-            "ready": not lacking,
-            "lacking": list(lacking),
-            "policyHash": self.compiled_policies.current.digest,
-            "plan": self.plan(),
-            "resources": {} if standby else self.resources(),
-            "awaitsSignals": not standby and self.awaits_signals(),
-            "standby": standby,
-            "prometheus": METER.recent(),
-            "remarks": remarks,
-            "remarkCauses": [cause_of(text) or RemarkCause.OTHER for text in remarks],
-            "tasks": {
-                name: {"state": task.state.value, "restarts": task.restarts, "detail": task.detail}
-                for name, task in sorted(self.health.tasks().items())
-            },
-        }
 
 
 Explain = Callable[..., dict[str, Any] | None]  # namespace, name and, if one is asked for, a scheduler
@@ -108,24 +56,21 @@ def create_admin_app(
     @app.get("/healthz")
     def healthz() -> Response:
         """Report liveness, regardless of readiness."""
-        answer = liveness.check(hanging=readiness.hanging())
+        answer = liveness.check(hanging=readiness.calls.hanging())
         trusted = not (private_diagnostics and _is_remote())
         return _json(answer.as_json(with_messages=trusted), status=answer.status)
 
     @app.get("/readyz")
     def readyz() -> Response:
-        """Report readiness and all current problems."""
         report = _without_details(readiness.report()) if private_diagnostics and _is_remote() else readiness.report()
         return _json(report, status=200 if report["ready"] else 503)
 
     @app.get("/metrics")
     def metrics() -> Response:
-        """Return the metrics in Prometheus text format."""
         return Response(generate_latest(registry), content_type=CONTENT_TYPE_LATEST)
 
     @app.get("/explain")
     def explanation() -> Response:
-        """Return the filter and prioritize results for a pod on each node, with reasons."""
         pod = request.args.get("pod", "")
         namespace, _, name = pod.partition("/")
         if not _NAME.fullmatch(namespace) or not _NAME.fullmatch(name):
@@ -137,7 +82,6 @@ def create_admin_app(
 
     @app.get("/nodes")
     def node_scores() -> Response:
-        """Return the scores of every node."""
         return _scores(nodes())
 
     @app.errorhandler(HTTPException)

@@ -8,7 +8,8 @@ import logging
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
+from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from flask import Flask, Response, request
 from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
@@ -22,9 +23,6 @@ from policies.values.pods import Pod
 from sources.json_density import is_too_dense, most_values
 from sources.kube.decode.pods import decode_lean_pod_with_constraints
 from sources.runtime import Clock, SystemClock
-
-if TYPE_CHECKING:
-    from _typeshed.wsgi import StartResponse, WSGIApplication, WSGIEnvironment
 
 _LOG = logging.getLogger("extender.verbs")
 _APP_LOG = logging.getLogger("extender.app")
@@ -62,7 +60,7 @@ def _filter(call: VerbCall) -> bytes:
     request = codec.read_nodes_request(call.body, decode_lean_pod_with_constraints)
     _note_whole(call, "filter", whole=request.items is not None)
     if request.pod is None:
-        _note_pod(call, "filter")
+        call.metrics.fault("filter", RequestFault.UNREADABLE_POD)
         return codec.pass_all(request)
     decision = call.handler.filter(request.pod, request.names)
     call.metrics.filtered(decision)
@@ -73,7 +71,7 @@ def _prioritize(call: VerbCall) -> bytes:
     request = codec.read_nodes_request(call.body, call.handler.decode_pod)
     _note_whole(call, "prioritize", whole=request.items is not None)
     if request.pod is None:
-        _note_pod(call, "prioritize")
+        call.metrics.fault("prioritize", RequestFault.UNREADABLE_POD)
         return codec.prioritize_reply(request.names, [0] * len(request.names))
     names = request.names
     if (preferred := _score_for_consolidation(call, request.pod, names)) is not None:
@@ -102,7 +100,7 @@ def _preempt(call: VerbCall) -> bytes:
     request = codec.read_preempt_request(call.body)
     _note_whole(call, "preempt", whole=request.whole)
     if request.pod is None:
-        _note_pod(call, "preempt")
+        call.metrics.fault("preempt", RequestFault.UNREADABLE_POD)
         return codec.VETO
     decision = call.handler.preempt(request.pod, request.nodes)
     call.metrics.preempted(decision)
@@ -129,10 +127,6 @@ def _note_whole(call: VerbCall, verb: str, *, whole: bool) -> None:
             _LOG.warning(
                 "kube-scheduler is sending full objects instead of names; set nodeCacheCapable: true for this extender"
             )
-
-
-def _note_pod(call: VerbCall, verb: str) -> None:
-    call.metrics.fault(verb, RequestFault.UNREADABLE_POD)
 
 
 # `Error` in the filter's answer has the same effect as no answer: with `ignorable: true` every node passes.

@@ -81,21 +81,14 @@ class ListenerConfig:
             )
         if (self.certificate is None) != (self.key is None) or (self.client_ca and self.certificate is None):
             raise ValueError("a certificate and its key must be given together, and a client CA requires both")
-        self.check_tls()
-
-    def check_tls(self) -> None:
-        """Check that the TLS files are usable; otherwise every connection would fail.
-
-        Raises:
-            ValueError: a file is unreadable or invalid.
-        """
-        if self.certificate is not None and self.key is not None:
-            _load_tls(self.certificate, self.key, self.client_ca)
+        if trouble := self.tls_trouble():
+            raise ValueError(trouble)
 
     def tls_trouble(self) -> str:
         """Return what is currently wrong with the TLS files, for example after a rotation; empty if they are usable."""
         try:
-            self.check_tls()
+            if self.certificate is not None and self.key is not None:
+                _load_tls(self.certificate, self.key, self.client_ca)
         except ValueError as problem:
             return str(problem)
         return ""

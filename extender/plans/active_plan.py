@@ -5,9 +5,10 @@ None of these classes is thread-safe. Times are monotonic seconds.
 """
 
 import logging
+import math
 import threading
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final
 
 from extender.caches import PodAndNodeCache
@@ -192,41 +193,34 @@ class ClaimTracker:
         return claim.differs(self._cache.waiter(claim.pod.uid)) or (last is not None and not claim.differs(last.pod))
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Omission:
-    """A filter call for a planned pod in which kube-scheduler did not offer its planned node."""
-
-    pod: str
-    node: str
-    plan: str
-    at: float
-
-
 class OmissionTracker:
-    """Counts the filter calls in which kube-scheduler's node sampling skipped a pod's planned node.
-
-    `calls` is the count, and `last` describes the most recent such call.
-    """
+    """Counts the filter calls in which kube-scheduler's node sampling skipped a pod's planned node."""
 
     def __init__(self) -> None:
         self.calls = 0
-        self.last: Omission | None = None
+        # Of the most recent such call:
+        self._plan = ""
+        self._node = ""
+        self._remark = ""
+        self._remark_until = -math.inf
 
-    def note(self, omission: Omission) -> None:
+    def note(self, pod: Pod, node: str, *, plan: str, now: float) -> None:
         """Record that kube-scheduler did not offer a pod its planned node."""
         self.calls += 1
-        self.last = omission
+        self._plan = plan
+        self._node = node
+        self._remark = (
+            f"kube-scheduler did not offer {node} to {pod}, the pod's target node in plan {plan}; "
+            "if kube-scheduler samples nodes, set percentageOfNodesToScore: 100 in its configuration "
+            "or enable plan.nominate in the policy"
+        )
+        self._remark_until = now + _REPORT_OMISSION_FOR
 
     def lease_annotations(self, plan: str | None) -> Mapping[str, str | None]:
         """Return a Lease annotation naming the last planned node that kube-scheduler did not offer, if any."""
-        return {LEFT_OUT: self.last.node if self.last is not None and self.last.plan == plan else None}
+        return {LEFT_OUT: self._node if self._plan == plan else None}
 
     def remarks(self, now: float) -> Iterator[str]:
         """Yield configuration advice if kube-scheduler recently failed to offer a pod its planned node."""
-        last = self.last
-        if last is not None and now - last.at < _REPORT_OMISSION_FOR:
-            yield (
-                f"kube-scheduler did not offer {last.node} to {last.pod}, the pod's target node in plan {last.plan}; "
-                "if kube-scheduler samples nodes, set percentageOfNodesToScore: 100 in its configuration "
-                "or enable plan.nominate in the policy"
-            )
+        if now < self._remark_until:
+            yield self._remark

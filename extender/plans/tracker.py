@@ -10,14 +10,13 @@ attempt to acknowledge it, because others may read a Lease whose write seemed to
 import math
 import threading
 from collections.abc import Collection, Container, Iterable, Mapping
-from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from itertools import chain
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from extender.caches import PodAndNodeCache
-from extender.plans.active_plan import ActivePlan, ClaimTracker, Omission, OmissionTracker
-from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList, named_if_few
+from extender.plans.active_plan import ActivePlan, ClaimTracker, OmissionTracker
+from extender.waiting.pods import FORGOTTEN_AFTER, PlanWait, PlanWaitList, named_if_few
 from policies.placement.filter import FilterDecision
 from policies.placement.filter_reasons import Reason
 from policies.plans.active_plan import ObeyedPlan, PlanInForce
@@ -64,33 +63,34 @@ class PlanTracker:
     pending pods retried even if this replica knows of none. Another replica may have refused them and then exited.
     """
 
-    def __init__(self, cache: PodAndNodeCache | None = None, *, nudged: threading.Event | None = None) -> None:
+    def __init__(self, cache: PodAndNodeCache, *, nudged: threading.Event) -> None:
         self.active_plan = ActivePlan()
         self.waiting = PlanWaitList()
-        self.preempting = FirstPreemptCalls()
+        self.preempting: dict[str, float] = {}  # by UID, the time of each pod's first preempt call
         self.sampling = OmissionTracker()
         self.released = threading.Event()
-        self._cache = PodAndNodeCache() if cache is None else cache
-        self._nudged = threading.Event() if nudged is None else nudged
+        self._cache = cache
+        self._nudged = nudged
         self._force: PlanInForce | None = None
         self._claiming = ClaimTracker(self._cache, self.waiting, nudged=self._nudged)
         self._refused: _Refusal | None = None
         self._everybody = False
         self._leader_at = -math.inf
-        self._lock = threading.RLock()  # guards the state that requests read and change
+        # Guards the state that requests read and change. Hold it from `plan_view` until the decision is recorded.
+        self.lock = threading.RLock()
         self._reviewing = threading.Lock()  # serialises plan activation without blocking requests
 
     # ------------------------------------------------------------------ watch events
 
     def slot(self, slot: PlanSlot | None, *, now: float) -> None:
         """Record the PlanSlot object, which names the active plan. `slot` is None if the object does not exist."""
-        with self._lock:
+        with self.lock:
             self.active_plan.slot(slot, now=now)
         self.review(now)
 
     def plan(self, before: Plan | None, after: Plan | None, *, now: float) -> None:
         """Record a new, changed or deleted plan."""
-        with self._lock:
+        with self.lock:
             self.active_plan.plan(before, after)
         self.review(now)
 
@@ -98,7 +98,7 @@ class PlanTracker:
         """Apply a pod event; call this after updating the pod cache."""
         if self._force is None and not self.waiting and not self.preempting:
             return
-        with self._lock:
+        with self.lock:
             if self._force is not None and self._force.change(before, after):
                 self._eased()
             pod = before if after is None else after
@@ -107,7 +107,7 @@ class PlanTracker:
 
     def node(self, name: str, node: Node | None) -> None:
         """Apply a node event; call this after updating the node cache."""
-        with self._lock:
+        with self.lock:
             if self._force is not None and self._force.node(name, node):
                 self._eased()
 
@@ -125,11 +125,6 @@ class PlanTracker:
 
     # ------------------------------------------------------------------ requests
 
-    @property
-    def lock(self) -> AbstractContextManager[Any]:
-        """The lock to hold for a whole decision, from the call to `plan_view` until the result is recorded."""
-        return self._lock
-
     def plan_view(self, pod: Pod, *, most_held: int, now: float) -> PodPlanView | None:
         force = self._force
         if force is None or not self.active_plan.in_force(now):
@@ -145,8 +140,8 @@ class PlanTracker:
 
     def preempting_for(self, pod: Pod, *, now: float) -> float:
         """Return the seconds since the pod's first preempt call, recording this call if it is the first."""
-        with self._lock:
-            return now - self.preempting.since(pod.uid, now=now)
+        with self.lock:
+            return now - self.preempting.setdefault(pod.uid, now)
 
     def answered(self, plan_view: PodPlanView | None, pod: Pod, decision: FilterDecision, *, now: float) -> None:
         """Record the result of a filter call: the pod's claim, and whether the pod has to wait.
@@ -200,7 +195,7 @@ class PlanTracker:
             self._claiming.put(pod.uid, plan_view.claim(kept, now=now))
 
     def figures(self) -> ActivePlanStats:
-        with self._lock:
+        with self.lock:
             promised = {} if self._force is None else self._force.promised
             return ActivePlanStats(
                 plan=None if self.active_plan.obeyed is None else self.active_plan.obeyed.plan,
@@ -218,19 +213,19 @@ class PlanTracker:
     def step(self, now: float) -> None:
         """Expire plans, holds and claims."""
         self.review(now)
-        with self._lock:
+        with self.lock:
             everybody = self._everybody
             self._everybody = self.active_plan.holds_everybody(now)
             if everybody and not self._everybody:
                 self._nudged.set()
             self._claiming.expire(now)
             self.waiting.sweep(now, known=self._cache.waits)
-            self.preempting.sweep(now)
+            self.preempting = {uid: at for uid, at in self.preempting.items() if now <= at + FORGOTTEN_AFTER}
 
     def review(self, now: float) -> None:
         """Determine which plan should be in force and activate it. Until then, the previous plan still applies."""
         with self._reviewing:
-            with self._lock:
+            with self.lock:
                 obeyed = self.active_plan.due(now)
             if obeyed is None or obeyed.plan.version != self.active_plan.version:
                 self._activate(obeyed)
@@ -247,7 +242,7 @@ class PlanTracker:
     def _activate(self, obeyed: ObeyedPlan | None) -> None:
         # Only a watch event activates a plan, and events are delivered serially, so no pod changes meanwhile.
         force = None if obeyed is None else PlanInForce(obeyed.plan, self._cache.nodes, self._all_pods())
-        with self._lock:
+        with self.lock:
             if force is None and self._force is None:
                 return
             over = self._force is not None and (force is None or force.plan.uid != self._force.plan.uid)
@@ -267,7 +262,7 @@ class PlanTracker:
 
     def lease_annotations(self, *, synced: bool, now: float) -> Mapping[str, str | None]:
         """Return the annotations for this replica's Lease."""
-        with self._lock:
+        with self.lock:
             plan = None if self.active_plan.obeyed is None else self.active_plan.obeyed.plan.name
             return {
                 **self.active_plan.lease_annotations(synced=synced, now=now),
@@ -276,14 +271,14 @@ class PlanTracker:
 
     def record_lease_write(self, words: Mapping[str, str | None], lease: Mapping[str, str], *, now: float) -> None:
         """Record the annotations sent to the Lease at `now` (`words`) and those that it now has (`lease`)."""
-        with self._reviewing, self._lock:
+        with self._reviewing, self.lock:
             self.active_plan.record_lease_write(words, lease, now=now)
 
     def _settle(self, pod: Pod, *, gone: bool) -> None:
         """End a pod's wait and its claim if the pod is bound or gone."""
         if gone or pod.node is not None:
             self.waiting.forget(pod.uid)
-            self.preempting.forget(pod.uid)
+            self.preempting.pop(pod.uid, None)
         promised = {} if self._force is None else self._force.promised
         self._claiming.see(pod, gone=gone, reserve=promised.get(pod.nominated_node or ""))
 
@@ -294,7 +289,7 @@ class PlanTracker:
         """
         node = plan_view.left_out(offered)
         if node is not None:
-            self.sampling.note(Omission(pod=str(pod), node=node, plan=plan_view.plan.name, at=now))
+            self.sampling.note(pod, node, plan=plan_view.plan.name, now=now)
             self._nudged.set()
 
     def _eased(self) -> None:

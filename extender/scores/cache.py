@@ -38,7 +38,7 @@ from policies.values.evictions import EvictionRecord
 from policies.values.indexer import set_or_remove
 from policies.values.pods import Pod
 from policies.values.resources import CPU
-from policies.values.signals import Grid, NodeStanding, SignalHistory
+from policies.values.signals import NodeStanding, SignalHistory
 from policies.values.tolerances import NO_TOLERANCES
 
 _MOST_VICTIMS_KEPT: Final = 16  # on one node; bounds the memory that requests can take
@@ -50,14 +50,6 @@ class Readings:
 
     history: SignalHistory
     slacks: NodeSlacks = NO_SLACKS
-
-
-@dataclass(frozen=True, slots=True)
-class ResourceSample:
-    """The newest raw value of one resource on one node, and its age in seconds when it was polled."""
-
-    value: float | None = None
-    age: float | None = None
 
 
 NOTHING_READ = Readings(history=SignalHistory(times=np.zeros(1), step=1.0))
@@ -233,15 +225,6 @@ class NodeScoreCache:
         computed = self._computed
         return VictimRelief(self.standing(node), {} if computed is None else computed.expected.relief(victims, node))
 
-    def measured(self, node: str) -> dict[str, ResourceSample]:
-        """Return a node's samples from the last poll, for each resource of the policy."""
-        history = self.readings.history
-        found = {
-            name: history.resources.get(name)
-            for name in sorted(self._compiled_policies.current.policy.signals.resources)
-        }
-        return {name: ResourceSample() if read is None else _measured(read.node, node) for name, read in found.items()}
-
     def current_history(self, *, now: float) -> SignalHistory:
         """Return the last poll's readings, with their ages updated to `now`."""
         history = self.readings.history
@@ -356,9 +339,3 @@ def _of_resources(history: SignalHistory, resources: Container[str]) -> SignalHi
         rate_windows={name: window for name, window in history.rate_windows.items() if is_kept(name)},
         failures={name: error for name, error in history.failures.items() if is_kept(name)},
     )
-
-
-def _measured(grid: Grid, node: str) -> ResourceSample:
-    row = grid.row.get(node)
-    age = math.nan if row is None else float(grid.ages[row, -1])
-    return ResourceSample(grid.newest(node), None if math.isnan(age) else age)

@@ -1,7 +1,7 @@
 """Open a policy's signal sources, and poll them into the node score cache.
 
 Only metrics-server is read in the serving process, because it gives one answer for all nodes and needs the Kubernetes
-credentials. Prometheus is read in child processes.
+credentials. Prometheus is read in child processes: one reads nodes and workloads, and another aggregates objectives.
 """
 
 import math
@@ -17,7 +17,7 @@ from extender.replica_state import ReplicaState
 from extender.scores.cache import Readings
 from extender.scores.standby import Standby
 from policies.buoyancy.expected_use import HISTORY_STEP
-from policies.buoyancy.node_scores import NO_SLACKS, NodeSlacks
+from policies.buoyancy.node_scores import NO_SLACKS
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.values.cluster import Node
@@ -51,16 +51,6 @@ class NodeSignals(Protocol):
         ...
 
 
-class Slacks(Protocol):
-    """A source of the lowest slack among each node's pods, computed in the background from one series per pod."""
-
-    def newest(self) -> NodeSlacks:
-        """Return the most recent slack values without waiting for a query."""
-        ...
-
-    def failures(self) -> Mapping[str, str]: ...
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Sources:
     """The open signal sources of a policy.
@@ -69,7 +59,7 @@ class Sources:
     """
 
     signals: NodeSignals
-    slacks: Slacks | None = None
+    slacks: SlackPoller | None = None
     close: Callable[[], None] = lambda: None
 
     def troubles(self) -> dict[str, str]:
@@ -295,20 +285,13 @@ def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources
 
     def open_sources(opening: SignalSourceConfig) -> Sources:
         policy = opening.policy
-        if policy.signals.source == "prometheus":
-            return _from_prometheus(opening)
-        return _with_slacks(open_load(policy, opening.inventory, api=api, clock=opening.clock, past=past), opening)
+        if policy.signals.source != "prometheus":
+            return _with_slacks(open_load(policy, opening.inventory, api=api, clock=opening.clock, past=past), opening)
+        # A policy that measures no resource, as when it only makes plans, needs no reader process.
+        open_reader = SubprocessSignalReader if policy.signals.resources else open_signals
+        return _with_slacks(open_reader(policy, opening.inventory), opening)
 
     return open_sources
-
-
-def _from_prometheus(opening: SignalSourceConfig) -> Sources:
-    """Open the Prometheus sources: one child process reads nodes and workloads, and another aggregates objectives.
-
-    If the policy measures no resource, as when it only makes plans, no reader process is started.
-    """
-    apart = bool(opening.policy.signals.resources)
-    return _with_slacks((SubprocessSignalReader if apart else open_signals)(opening.policy, opening.inventory), opening)
 
 
 def _with_slacks(reading: SignalReader | SubprocessSignalReader, opening: SignalSourceConfig) -> Sources:

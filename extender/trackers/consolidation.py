@@ -1,17 +1,15 @@
 """Tracks the nodes that consolidation wants new pods on, outside the request path, and only while it is enforced."""
 
 from collections import deque
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from extender.caches import CompiledPolicyCache, PodAndNodeCache
 from policies.placement.immovable_pods import Gathering
 from policies.placement.packing import Packing
+from policies.placement.pinned_nodes import PinnedNodes
+from policies.placement.requested_shares import RequestedShares
 from policies.scope import workload_of
 from policies.values.pods import Pod
-
-if TYPE_CHECKING:
-    from policies.placement.pinned_nodes import PinnedNodes
-    from policies.placement.requested_shares import RequestedShares
 
 _BOUND_WITHIN: Final = 10.0  # seconds; after that, the pod's scheduling attempt has failed
 
@@ -59,9 +57,6 @@ class PinTracker:
             self.index = self._shares = None
             return
         if self.index is None or self.index.policy is not compiled.policy:
-            from policies.placement.pinned_nodes import PinnedNodes  # noqa: PLC0415  # it imports every safety check
-            from policies.placement.requested_shares import RequestedShares  # noqa: PLC0415
-
             nodes = cache.nodes.copy().values()
             self.index = PinnedNodes(compiled.policy, compiled.scope.own_namespace, nodes, cache.pods())
             self._shares = RequestedShares(compiled.policy, nodes, cache.pods()) if compiled.policy.packs else None

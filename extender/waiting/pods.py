@@ -1,6 +1,6 @@
-"""Records of pods that are waiting because of node buoyancy, the active plan or a delayed preemption.
+"""Records of pods that are waiting because of node buoyancy or the active plan.
 
-Times are monotonic seconds. Only `WaitingPods` is thread-safe; the others are used under `PlanTracker.lock`.
+Times are monotonic seconds. `WaitingPods` is thread-safe; `PlanWaitList` is used under `PlanTracker.lock`.
 """
 
 import threading
@@ -13,7 +13,7 @@ from policies.values.pods import Pod
 
 # Bounds a record's life if its pod's end was missed. After an hour, the pod's PodScheduled condition (or the watch's
 # record of it) shows that the hold is long over, so nothing is lost.
-_FORGOTTEN_AFTER: Final = 3600.0
+FORGOTTEN_AFTER: Final = 3600.0
 # After its hold a pod gets a node, and kube-scheduler retries within 5:30 by itself. A pod not retried by then is gone,
 # and must not keep polling at the fast rate.
 _ASKS_WITHIN: Final = 360.0
@@ -77,7 +77,7 @@ class WaitingPods:
         """Drop records that expired long ago, and stop treating pods as waiting once their retry is overdue."""
         with self._lock:
             for uid, waiting in list(self._pods.items()):
-                if now > waiting.until + _FORGOTTEN_AFTER:
+                if now > waiting.until + FORGOTTEN_AFTER:
                     del self._pods[uid]
                 elif waiting.asleep and now > waiting.until + _ASKS_WITHIN:
                     self._pods[uid] = replace(waiting, asleep=False)
@@ -182,26 +182,3 @@ class PlanWaitList:
         """Return whether claims on any of these nodes keep a pod waiting."""
         ended = frozenset(nodes)
         return any(wait.claimed is None or not ended.isdisjoint(wait.claimed) for wait in self._waits.values())
-
-
-class FirstPreemptCalls:
-    """The time of each pod's first preempt call, by UID."""
-
-    def __init__(self) -> None:
-        self._at: dict[str, float] = {}
-
-    def __len__(self) -> int:
-        return len(self._at)
-
-    def since(self, uid: str, *, now: float) -> float:
-        """Return the time of the pod's first preempt call, recording `now` if this is the first."""
-        return self._at.setdefault(uid, now)
-
-    def forget(self, uid: str) -> None:
-        """Drop a pod that is bound or gone."""
-        self._at.pop(uid, None)
-
-    def sweep(self, now: float) -> None:
-        """Drop the entries that are too old to matter."""
-        for uid in [uid for uid, at in self._at.items() if now > at + _FORGOTTEN_AFTER]:
-            del self._at[uid]

@@ -7,13 +7,13 @@ updated. The annotation is written at most once a second. Pods on a detour are n
 import logging
 import math
 import threading
-from dataclasses import dataclass
 from typing import Final
 
 from extender.idling import Idler
 from extender.replica_state import ReplicaState
 from extender.waiting.requeue_after_veto import VetoWaker
 from sources.kube.api import MERGE_PATCH, ApiError, Forbidden, KubeApi, ServerError, StatusError, TooManyRequests
+from sources.kube.heartbeats import Replica
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.waking")
@@ -29,18 +29,6 @@ _NOT_PERMITTED: Final = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class OwnPod:
-    """The pod that this process runs in."""
-
-    namespace: str
-    name: str
-
-    @property
-    def path(self) -> str:
-        return f"/api/v1/namespaces/{self.namespace}/pods/{self.name}"
-
-
 class Waker:
     """Makes kube-scheduler retry waiting pods by annotating the extender's own pod.
 
@@ -49,7 +37,7 @@ class Waker:
     """
 
     def __init__(
-        self, api: KubeApi, pod: OwnPod, memory: ReplicaState, *, clock: Clock, vetoed: VetoWaker | None = None
+        self, api: KubeApi, pod: Replica, memory: ReplicaState, *, clock: Clock, vetoed: VetoWaker | None = None
     ) -> None:
         self._vetoed = vetoed
         self._api = api
@@ -138,9 +126,10 @@ class Waker:
 
     def _annotate(self, now: float) -> bool:
         self._tried = now
+        path = f"/api/v1/namespaces/{self._pod.namespace}/pods/{self._pod.name}"
         body = {"metadata": {"annotations": {ANNOTATION: f"{self._clock.now():.3f}"}}}
         try:
-            self._api.request("PATCH", self._pod.path, body=body, content_type=MERGE_PATCH, timeout=2.0)
+            self._api.request("PATCH", path, body=body, content_type=MERGE_PATCH, timeout=2.0)
         except ApiError as problem:
             words = f"cannot trigger a retry of waiting pods: patching {self._pod.name} failed: {problem}"
             if words != self.trouble:

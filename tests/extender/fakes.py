@@ -1,29 +1,20 @@
 """Fake node scores, and a handler built on them."""
 
-import threading
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache, RecordCache
-from extender.handler import ExtenderHandler, HandlerState
+from extender.caches import CompiledPolicy
+from extender.handler import ExtenderHandler
 from extender.http.codec import Victims, score_line
 from extender.http.packed_names import NodeTable
-from extender.plans.tracker import PlanTracker
-from extender.trackers.consolidation import PinTracker
-from extender.trackers.replicas import ReplicaTracker
-from extender.trackers.reservations import ReservationTracker
-from extender.trackers.siblings import SiblingTracker
-from extender.waiting.detours import DetourTracker
-from extender.waiting.pods import WaitingPods
-from extender.waiting.vetoes import VetoedPods
+from extender.replica_state import ReplicaState
 from policies.buoyancy.ranking import Ratings
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.values.signals import NodeStanding
 from simulator.clock import ManualClock
-from sources.kube.rollbacks import OpenRollbacks
 from tests.policies.placement.cases import OWN_NAMESPACE, make_ratings, make_standing
 
 OVERLOADED = make_standing("n1", -0.5)
@@ -62,6 +53,10 @@ class FakeNodes:
         """Return what was told of a node."""
         return self.standings.get(node)
 
+    def would_overload(self, _pod: object, _node: str, **_: object) -> bool:
+        """Say that no pod's load matters."""
+        return False
+
     def option(self, node: str, victims: Victims) -> PreemptionOption:
         """Return a candidate with the uses and priorities of its victims that were told."""
         priorities = [victims.priorities.get(uid, self.priorities.get(uid)) for uid in victims.uids]
@@ -74,26 +69,15 @@ def make_policy(**buoyancy: Any) -> Policy:
     return Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", enforce=("*",), buoyancy=Buoyancy(**buoyancy))
 
 
-def partial_state(*, compiled_policies: CompiledPolicyCache, **parts: Any) -> HandlerState:
-    """Return a handler's state in which all but the given parts know nothing."""
-    empty: dict[str, Any] = {
-        "records": RecordCache(),
-        "waiting_pods": WaitingPods(),
-        "plans": PlanTracker(),
-        "nudged": threading.Event(),
-        "refused_at": lambda _uid: None,
-        "kept_room": lambda _pod: (),
-        "would_overload": lambda _pod, _node: False,
-        "replicas": ReplicaTracker(PodAndNodeCache()),
-        "siblings": SiblingTracker(ReplicaTracker(PodAndNodeCache())),
-        "vetoes": VetoedPods(),
-        "reservations": ReservationTracker(PodAndNodeCache()),
-        "detours": DetourTracker(PodAndNodeCache()),
-        "rollbacks": OpenRollbacks(),
-        "pins": PinTracker(PodAndNodeCache(), compiled_policies),
-        "node_objects": {},
-    }
-    return HandlerState(compiled_policies=compiled_policies, **(empty | parts))
+class FakeState(ReplicaState):
+    """A replica's state, with the clock of its handler."""
+
+    clock: ManualClock
+
+    def changed(self, **parts: Any) -> FakeState:
+        """Put other parts in place of the empty ones, and return this state."""
+        vars(self).update(parts)
+        return self
 
 
 def make_state(
@@ -102,24 +86,24 @@ def make_state(
     clock: ManualClock | None = None,
     nodes: FakeNodes | None = None,
     **buoyancy: Any,
-) -> HandlerState:
+) -> FakeState:
     """Return the state that a judge answers from."""
     compiled = CompiledPolicy.of(make_policy(**buoyancy), digest="abc", own_namespace=OWN_NAMESPACE)
     fleet = nodes or FakeNodes()
     fleet.standings.update({standing.node: standing for standing in standings})
-    return partial_state(
-        compiled_policies=CompiledPolicyCache(compiled),
-        nodes=fleet,
-        clock=clock or ManualClock(),
-    )
+    return FakeState(compiled).changed(scores=fleet, clock=clock or ManualClock())
+
+
+def judge_of(state: FakeState) -> ExtenderHandler:
+    return ExtenderHandler(state, state.clock)
 
 
 def make_judge(*standings: NodeStanding, **changes: Any) -> ExtenderHandler:
     """Return a judge over nodes that stand as told."""
-    return ExtenderHandler(make_state(standings, **changes))
+    return judge_of(make_state(standings, **changes))
 
 
-def retune(state: HandlerState, **buoyancy: Any) -> None:
+def retune(state: FakeState, **buoyancy: Any) -> None:
     """Put another policy in force."""
     current = state.compiled_policies.current
     policy = make_policy(**buoyancy)

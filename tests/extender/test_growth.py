@@ -2,14 +2,13 @@
 
 import pytest
 
-from extender.handler import ExtenderHandler
 from extender.replica_state import ReplicaState, WatchDispatcher
 from policies.values import cluster
 from policies.values.pods import Owner
 from simulator.clock import ManualClock
 from sources.kube.informers import ObjectChange
 from tests.builders import make_node, make_pod, make_resources
-from tests.extender.fakes import make_state
+from tests.extender.fakes import judge_of, make_state
 from tests.extender.scores.polled import make_memory
 from tests.policies.eviction_records import make_record
 from tests.policies.placement.cases import make_standing
@@ -50,7 +49,7 @@ def test_fc_087_pods_nodes_workloads_and_records_that_are_gone_are_forgotten(
 
 def test_fc_087_pods_that_were_held_and_deleted_unseen_are_forgotten(clock: ManualClock) -> None:
     state = make_state([make_standing("n1", -0.5)], clock=clock, max_refused_nodes=1.0)
-    judge = ExtenderHandler(state)
+    judge = judge_of(state)
     for number in range(500):
         assert judge.filter(make_pod(f"p{number}", node=None), ["n1"]).passed == []
     assert len(state.waiting_pods.sleepers()) == 500

@@ -7,7 +7,7 @@ import pytest
 
 from extender.caches import CompiledPolicy, PodAndNodeCache
 from extender.explanation import explain
-from extender.handler import ExtenderHandler, HandlerState
+from extender.handler import ExtenderHandler
 from extender.http.codec import Victims
 from extender.replica_state import ReplicaState
 from extender.scores.cache import Readings
@@ -18,12 +18,13 @@ from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
 from policies.placement.filter_reasons import Reason
 from policies.placement.preempt import EMPTIED, PLAN_FIRST, PLANNED
+from policies.values.cluster import Node
 from policies.values.evictions import RecordState
 from policies.values.plans import PlanSlot
 from policies.values.pods import Owner
 from simulator.clock import ManualClock
 from tests.builders import GIB, NOW, make_node, make_pod, make_resources
-from tests.extender.fakes import ONE_VICTIM, OVERLOADED, FakeNodes, make_state, partial_state, retune
+from tests.extender.fakes import ONE_VICTIM, OVERLOADED, FakeNodes, FakeState, judge_of, make_state, retune
 from tests.extender.scores.polled import make_memory
 from tests.policies.eviction_records import make_record
 from tests.policies.placement.cases import make_standing
@@ -47,7 +48,7 @@ class ChangingNodes(FakeNodes):
 
 
 def test_a_pod_refused_everywhere_waits_for_max_hold_and_no_longer(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
+    judge = judge_of(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
 
     assert judge.filter(POD, ["n1"]).passed == []
     clock.advance(299)
@@ -58,8 +59,8 @@ def test_a_pod_refused_everywhere_waits_for_max_hold_and_no_longer(clock: Manual
 
 def test_a_pod_refused_while_its_node_came_free_is_woken_at_once(clock: ManualClock) -> None:
     state = make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0)
-    nodes = ChangingNodes(state.nodes.ratings, Ratings())
-    judge = ExtenderHandler(replace(state, nodes=nodes))
+    nodes = ChangingNodes(state.scores.ratings, Ratings())
+    judge = judge_of(state.changed(scores=nodes))
 
     assert judge.filter(POD, ["n1"]).passed == []
 
@@ -70,13 +71,13 @@ def test_a_pod_refused_while_its_node_came_free_is_woken_at_once(clock: ManualCl
 def test_a_pod_refused_by_nodes_that_stay_overloaded_is_not_woken(clock: ManualClock) -> None:
     state = make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0)
 
-    ExtenderHandler(state).filter(POD, ["n1"])
+    judge_of(state).filter(POD, ["n1"])
 
     assert not state.nudged.is_set()
 
 
 def test_a_hold_counts_from_the_pods_own_condition_if_that_is_older(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
+    judge = judge_of(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
 
     # Its time is cut to whole seconds: it may have been refused up to a second later.
     assert judge.filter(make_pod(node=None, unschedulable_since=NOW - 300), ["n1"]).passed == []
@@ -84,7 +85,7 @@ def test_a_hold_counts_from_the_pods_own_condition_if_that_is_older(clock: Manua
 
 
 def test_setting_the_clock_back_does_not_lengthen_a_hold(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
+    judge = judge_of(make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0))
     judge.filter(POD, ["n1"])
 
     clock.jump(-10_000)
@@ -95,7 +96,7 @@ def test_setting_the_clock_back_does_not_lengthen_a_hold(clock: ManualClock) -> 
 
 def test_a_pod_whose_list_buoyancy_emptied_preempts_nobody_until_its_hold_is_over(clock: ManualClock) -> None:
     state = make_state([OVERLOADED, make_standing("n2", 0.5)], clock=clock, max_refused_nodes=1.0)
-    judge = ExtenderHandler(state)
+    judge = judge_of(state)
     judge.filter(POD, ["n1"])
     elsewhere = {"n2": Victims(("b",), 0, {})}
 
@@ -109,7 +110,7 @@ def test_a_pod_whose_list_buoyancy_emptied_preempts_nobody_until_its_hold_is_ove
 
 def test_a_pod_that_got_a_node_meanwhile_may_preempt(clock: ManualClock) -> None:
     state = make_state([OVERLOADED, make_standing("n2", 0.5)], clock=clock, max_refused_nodes=1.0)
-    judge = ExtenderHandler(state)
+    judge = judge_of(state)
     judge.filter(POD, ["n1"])
     judge.filter(POD, ["n2"])
 
@@ -117,7 +118,7 @@ def test_a_pod_that_got_a_node_meanwhile_may_preempt(clock: ManualClock) -> None
 
 
 def test_on_a_full_cluster_the_hold_begins_with_the_first_vetoed_preemption(clock: ManualClock) -> None:
-    judge = ExtenderHandler(make_state([OVERLOADED], clock=clock))
+    judge = judge_of(make_state([OVERLOADED], clock=clock))
 
     assert judge.preempt(POD, ONE_VICTIM).kept == ()
     clock.advance(299)
@@ -127,7 +128,7 @@ def test_on_a_full_cluster_the_hold_begins_with_the_first_vetoed_preemption(cloc
 
 
 def test_scores_that_are_simply_the_nodes_own_are_given_as_they_are_written() -> None:
-    judge = ExtenderHandler(make_state([OVERLOADED, make_standing("n2", 0.5)]))
+    judge = judge_of(make_state([OVERLOADED, make_standing("n2", 0.5)]))
 
     lines = judge.lines(POD, ["n2", "n1"])
 
@@ -139,7 +140,7 @@ def test_scores_that_are_simply_the_nodes_own_are_given_as_they_are_written() ->
 
 def test_victims_count_with_their_use_and_priority() -> None:
     nodes = FakeNodes(uses={"a": 0.7, "b": 0.7}, priorities={"a": 5, "b": 9})
-    judge = ExtenderHandler(make_state([OVERLOADED, make_standing("n2", -0.5)], nodes=nodes))
+    judge = judge_of(make_state([OVERLOADED, make_standing("n2", -0.5)], nodes=nodes))
 
     kept = judge.preempt(POD, {"n1": Victims(("a",), 0, {"a": 10}), "n2": Victims(("b",), 0, {})}).kept
 
@@ -149,7 +150,7 @@ def test_victims_count_with_their_use_and_priority() -> None:
 def test_a_workload_is_kept_off_the_node_it_was_evicted_from(clock: ManualClock) -> None:
     state = make_state(clock=clock)
     state.records.put(make_record(at=NOW - 599))
-    judge = ExtenderHandler(state)
+    judge = judge_of(state)
 
     assert judge.filter(POD, ["n1", "n2"]).refused == {Reason.STEERING: ["n1"]}
     clock.advance(1)
@@ -161,13 +162,13 @@ def test_what_was_not_evicted_does_not_steer(state: RecordState) -> None:
     made = make_state()
     made.records.put(make_record(state=state))
 
-    assert ExtenderHandler(made).filter(POD, ["n1", "n2"]).passed == ["n1", "n2"]
+    assert judge_of(made).filter(POD, ["n1", "n2"]).passed == ["n1", "n2"]
 
 
 def test_a_sleeping_pod_wakes_when_its_hold_or_an_earlier_steering_ends(clock: ManualClock) -> None:
     state = make_state([OVERLOADED], clock=clock, max_refused_nodes=1.0)
     state.records.put(make_record(node="n2", at=NOW - 500))
-    judge = ExtenderHandler(state)
+    judge = judge_of(state)
 
     judge.filter(POD, ["n1", "n2"])
 
@@ -177,7 +178,7 @@ def test_a_sleeping_pod_wakes_when_its_hold_or_an_earlier_steering_ends(clock: M
 
 def test_another_policy_is_used_from_the_next_call_on() -> None:
     state = make_state([OVERLOADED, make_standing("n2", 0.5)], max_refused_nodes=1.0)
-    judge = ExtenderHandler(state)
+    judge = judge_of(state)
 
     retune(state, max_refused_nodes=0.0)
 
@@ -187,13 +188,13 @@ def test_another_policy_is_used_from_the_next_call_on() -> None:
 def test_a_pod_without_a_uid_is_known_by_its_name() -> None:
     state = make_state([OVERLOADED], max_refused_nodes=1.0)
 
-    ExtenderHandler(state).filter(make_pod(node=None, uid=""), ["n1"])
+    judge_of(state).filter(make_pod(node=None, uid=""), ["n1"])
 
     assert state.waiting_pods.sleepers().keys() == {"default/web-0"}
 
 
 def test_fc_058_at_debug_level_each_filter_call_is_logged_with_its_refusals(caplog: pytest.LogCaptureFixture) -> None:
-    judge = ExtenderHandler(make_state([OVERLOADED]))
+    judge = judge_of(make_state([OVERLOADED]))
 
     with caplog.at_level("DEBUG", logger="extender.judging"):
         judge.filter(POD, ["n1", "n2"])
@@ -208,7 +209,7 @@ def test_fc_058_at_debug_level_each_filter_call_is_logged_with_its_refusals(capl
 # ---------------------------------------------------------------------- plans
 
 
-def _enforcing(clock: ManualClock, **plan: Any) -> HandlerState:
+def _enforcing(clock: ManualClock, **plan: Any) -> FakeState:
     """Return a state under a policy whose plans come and go first."""
     state = make_state(clock=clock)
     chosen = {"trigger": "periodic", "before_preemption": 10.0} | plan
@@ -219,7 +220,7 @@ def _enforcing(clock: ManualClock, **plan: Any) -> HandlerState:
 
 
 def test_a_plan_may_come_before_a_pods_first_preemptions_and_no_longer(clock: ManualClock) -> None:
-    judge = ExtenderHandler(_enforcing(clock))
+    judge = judge_of(_enforcing(clock))
 
     assert judge.preempt(POD, ONE_VICTIM).veto == PLAN_FIRST
     clock.advance(9.9)
@@ -229,7 +230,7 @@ def test_a_plan_may_come_before_a_pods_first_preemptions_and_no_longer(clock: Ma
 
 
 def test_what_a_pod_has_waited_before_we_lived_counts(clock: ManualClock) -> None:
-    judge = ExtenderHandler(_enforcing(clock))
+    judge = judge_of(_enforcing(clock))
     since = clock.now()
 
     clock.advance(11.0)  # one second more: times of conditions are cut
@@ -242,25 +243,25 @@ def test_the_time_behind_scheduling_gates_is_no_wait_for_a_node(clock: ManualClo
     gated_until_now = replace(POD, created_at=NOW - 7200, unschedulable_since=NOW - 7200)
     cache = PodAndNodeCache()  # as after a restart: what it finds is refused since now
     cache.put(gated_until_now, now=clock.now())
-    enforcing = replace(_enforcing(clock), refused_at=cache.refused_at)
-    holding = replace(make_state([OVERLOADED], clock=clock), refused_at=cache.refused_at)
+    enforcing = _enforcing(clock).changed(cache=cache)
+    holding = make_state([OVERLOADED], clock=clock).changed(cache=cache)
 
-    assert ExtenderHandler(enforcing).preempt(gated_until_now, ONE_VICTIM).veto == PLAN_FIRST
-    assert ExtenderHandler(holding).preempt(gated_until_now, ONE_VICTIM).held
+    assert judge_of(enforcing).preempt(gated_until_now, ONE_VICTIM).veto == PLAN_FIRST
+    assert judge_of(holding).preempt(gated_until_now, ONE_VICTIM).held
     clock.advance(301)
-    assert ExtenderHandler(enforcing).preempt(gated_until_now, ONE_VICTIM).kept == ["n1"]
-    assert ExtenderHandler(holding).preempt(gated_until_now, ONE_VICTIM).kept == ["n1"]
+    assert judge_of(enforcing).preempt(gated_until_now, ONE_VICTIM).kept == ["n1"]
+    assert judge_of(holding).preempt(gated_until_now, ONE_VICTIM).kept == ["n1"]
 
 
 def test_nobody_waits_for_a_plan_that_cannot_come(clock: ManualClock) -> None:
     silent = _enforcing(clock)
     silent.plans.leader(("", "3"), now=clock.monotonic())
     for state in (silent, _enforcing(clock, trigger="off"), _enforcing(clock, before_preemption=0.0)):
-        assert ExtenderHandler(state).preempt(POD, ONE_VICTIM).veto is None
+        assert judge_of(state).preempt(POD, ONE_VICTIM).veto is None
 
     late = _enforcing(clock)
     clock.advance(15.1)
-    assert ExtenderHandler(late).preempt(POD, ONE_VICTIM).veto is None
+    assert judge_of(late).preempt(POD, ONE_VICTIM).veto is None
 
 
 def test_a_leader_that_only_observes_brings_no_plan(clock: ManualClock) -> None:
@@ -268,20 +269,20 @@ def test_a_leader_that_only_observes_brings_no_plan(clock: ManualClock) -> None:
     policy = state.compiled_policies.current.policy.model_copy(update={"enforce": ()})
     state.compiled_policies.current = replace(state.compiled_policies.current, policy=policy)
 
-    assert ExtenderHandler(state).preempt(POD, ONE_VICTIM).veto is None
+    assert judge_of(state).preempt(POD, ONE_VICTIM).veto is None
 
 
 def test_a_system_critical_pod_waits_for_no_plan(clock: ManualClock) -> None:
     critical = replace(POD, priority_class="system-cluster-critical")
 
-    assert ExtenderHandler(_enforcing(clock)).preempt(critical, ONE_VICTIM).kept == ["n1"]
+    assert judge_of(_enforcing(clock)).preempt(critical, ONE_VICTIM).kept == ["n1"]
 
 
 def test_a_pod_that_a_plan_places_is_refused_elsewhere_and_preempts_nobody(clock: ManualClock) -> None:
     state = make_state([OVERLOADED], clock=clock)
     state.plans.plan(None, moving_off("n2", make_plan(make_quota())), now=clock.monotonic())
     state.plans.slot(PlanSlot(plan="p", plan_uid="u", revision=1), now=clock.monotonic())
-    judge, pod = ExtenderHandler(state), make_pod(node=None)
+    judge, pod = judge_of(state), make_pod(node=None)
 
     assert judge.filter(pod, ["n1", "n2"]).passed == ["n1"]
     assert judge.preempt(pod, ONE_VICTIM).veto == PLANNED
@@ -298,21 +299,13 @@ def test_a_preemption_that_goes_on_claims_its_node_until_it_is_seen_nominated(cl
     state.plans.slot(PlanSlot(plan="p", plan_uid="u", revision=1), now=clock.monotonic())
     state.plans.node("n1", make_node("n1"))
 
-    assert ExtenderHandler(state).preempt(POD, ONE_VICTIM).kept == ["n1"]
+    assert judge_of(state).preempt(POD, ONE_VICTIM).kept == ["n1"]
 
     assert state.plans.figures().claims == 1
 
 
-def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
-    state = partial_state(
-        compiled_policies=memory.compiled_policies,
-        nodes=memory.scores,
-        records=memory.records,
-        waiting_pods=memory.waiting_pods,
-        plans=memory.plans,
-        clock=clock,
-    )
-    return ExtenderHandler(state)
+def named(*names: str) -> dict[str, Node]:
+    return {name: Node(name=name) for name in names}
 
 
 def read(memory: ReplicaState, **cpu: float) -> None:
@@ -328,7 +321,7 @@ def test_fc_058_each_node_has_its_values_ages_assumed_load_steering_and_score(cl
     pod = make_pod("p", node="n1", bound_at=NOW, requests=make_resources(cpu=1500))
     memory.scores.turn(memory.cache.put(pod, now=NOW) or "")
 
-    told = explain(POD, ["n3", "n1", "n2"], handler=make_judge(memory, clock), nodes=memory.scores)
+    told = explain(POD, named("n3", "n1", "n2"), handler=ExtenderHandler(memory, clock), nodes=memory.scores)
 
     overloaded, fine, steered = told["nodes"]
     assert overloaded["verdict"] == "refused"
@@ -364,7 +357,7 @@ def test_neutral_is_relative_to_the_nodes_that_the_filter_passes(clock: ManualCl
     read(memory, n1=0.97, n2=0.95, n3=0.3)
     memory.cache.nodes["n4"] = make_node("n4")
 
-    told = explain(POD, ["n1", "n2", "n3", "n4"], handler=make_judge(memory, clock), nodes=memory.scores)
+    told = explain(POD, named("n1", "n2", "n3", "n4"), handler=ExtenderHandler(memory, clock), nodes=memory.scores)
 
     assert [node["verdict"] for node in told["nodes"]] == ["refused", "refused", "feasible", "feasible"]
     assert [node["score"] for node in told["nodes"]][2:] == [3, 3]
@@ -374,14 +367,14 @@ def test_an_overloaded_node_that_the_limit_saves_is_said_to_be_spared(clock: Man
     memory = make_memory()
     read(memory, n1=0.95)
 
-    (node,) = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.scores)["nodes"]
+    (node,) = explain(POD, named("n1"), handler=ExtenderHandler(memory, clock), nodes=memory.scores)["nodes"]
 
     assert node["verdict"] == "feasible"
     assert node["spared"]
 
 
 def test_a_node_that_is_not_known_is_unknown(clock: ManualClock) -> None:
-    told = explain(POD, ["nX"], handler=make_judge(make_memory(), clock), nodes=make_memory().scores)
+    told = explain(POD, named("nX"), handler=ExtenderHandler(make_memory(), clock), nodes=make_memory().scores)
 
     assert told["nodes"][0]["confidence"] == "unknown"
     assert told["nodes"][0]["resources"] == {}
@@ -389,7 +382,7 @@ def test_a_node_that_is_not_known_is_unknown(clock: ManualClock) -> None:
 
 def test_why_a_pod_is_none_of_our_business_is_said(clock: ManualClock) -> None:
     told = explain(
-        make_pod(scheduler_name="other"), [], handler=make_judge(make_memory(), clock), nodes=make_memory().scores
+        make_pod(scheduler_name="other"), {}, handler=ExtenderHandler(make_memory(), clock), nodes=make_memory().scores
     )
 
     assert told["exempt"] == "out of scope: scheduler other"
@@ -407,7 +400,7 @@ def test_an_explanation_is_not_remembered_as_a_refusal(clock: ManualClock) -> No
     memory = ReplicaState(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
     read(memory, n1=0.95)
 
-    told = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.scores)
+    told = explain(POD, named("n1"), handler=ExtenderHandler(memory, clock), nodes=memory.scores)
 
     assert told["emptied"]
     assert memory.waiting_pods.sleepers() == {}
@@ -419,11 +412,11 @@ def test_what_the_plan_means_to_the_pod_and_promises_on_each_node_is_said(clock:
     plan = make_plan(make_quota(wanted=2), entries=[make_entry(tool, "n1")])
     memory.plans.plan(None, plan, now=0.0)
     memory.plans.slot(PlanSlot(plan="p", plan_uid="u", revision=1), now=clock.monotonic())
-    judge = make_judge(memory, clock)
+    judge = ExtenderHandler(memory, clock)
     judge.filter(pending("web-0"), ["n1", "n2"])
 
-    planned = explain(pending("web-0"), ["n1", "n2"], handler=judge, nodes=memory.scores)
-    other = explain(pending("api-0", "api"), ["n1", "n2"], handler=judge, nodes=memory.scores)
+    planned = explain(pending("web-0"), named("n1", "n2"), handler=judge, nodes=memory.scores)
+    other = explain(pending("api-0", "api"), named("n1", "n2"), handler=judge, nodes=memory.scores)
 
     assert planned["plan"] == {
         "name": "p",

@@ -22,7 +22,6 @@ from policies.values.pods import Owner
 from sources.kube.informers import ObjectChange
 from sources.runtime import SystemClock
 from tests.builders import make_node, make_pod, make_resources
-from tests.extender.fakes import partial_state
 from tests.policies.eviction_records import make_record
 from tests.policies.placement.measured import make_history
 
@@ -53,16 +52,7 @@ class Storm:
         self.memory = memory = ReplicaState(make_ruling(0))
         memory.cache.nodes.update({name: make_node(name) for name in NODES})
         self.follow = WatchDispatcher(memory=memory, clock=CLOCK)
-        self.judge = ExtenderHandler(
-            partial_state(
-                compiled_policies=memory.compiled_policies,
-                nodes=memory.scores,
-                records=memory.records,
-                waiting_pods=memory.waiting_pods,
-                clock=CLOCK,
-                nudged=memory.nudged,
-            )
-        )
+        self.judge = ExtenderHandler(memory, CLOCK)
 
     def poll(self, chance: random.Random) -> None:
         """Take in measurements."""
@@ -102,7 +92,8 @@ class Storm:
 
     def explain(self, _chance: random.Random) -> None:
         """Ask why."""
-        explained = explain(make_pod("q1", node=None), NODES, handler=self.judge, nodes=self.memory.scores)
+        nodes = {name: make_node(name) for name in NODES}
+        explained = explain(make_pod("q1", node=None), nodes, handler=self.judge, nodes=self.memory.scores)
         assert len(explained["nodes"]) == len(NODES)
 
 

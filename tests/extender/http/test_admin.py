@@ -3,6 +3,7 @@
 import socket
 import threading
 import urllib.request
+from dataclasses import fields
 from typing import Any
 from unittest.mock import ANY
 
@@ -11,11 +12,15 @@ import pytest
 from flask.testing import FlaskClient
 from prometheus_client import CollectorRegistry
 
-from extender.http.admin import AdminServer, Readiness, create_admin_app
+from extender.http.admin import AdminServer, create_admin_app
+from extender.http.open_calls import OpenCalls
 from extender.metrics import RequestMetrics
+from extender.readiness import Readiness
+from extender.scores.standby import Standby
+from simulator.clock import ManualClock
 from sources.loopback import REMARKS_WITHHELD
 from sources.runtime import Health, TaskState
-from tests.extender.fakes import make_state
+from tests.extender.scores.polled import make_memory
 
 
 class Condition:
@@ -27,6 +32,21 @@ class Condition:
     def __call__(self) -> bool:
         """Tell whether it holds."""
         return self.holds
+
+
+class ToldReadiness(Readiness):
+    """The readiness of an empty replica, whose conditions and remarks are as told."""
+
+    def __init__(self, *, health, conditions, remarks) -> None:
+        clock = ManualClock()
+        parts = dict.fromkeys(field.name for field in fields(Readiness))
+        parts |= {"memory": make_memory(), "health": health, "standby": Standby(clock), "calls": OpenCalls(clock)}
+        super().__init__(**parts)
+        vars(self).update(
+            lacking=lambda: tuple(name for name, holds in conditions.items() if not holds()),
+            remarks=remarks,
+            awaits_signals=lambda: False,
+        )
 
 
 def explained(namespace: str, name: str) -> dict[str, Any] | None:
@@ -42,8 +62,7 @@ def condition() -> Condition:
 def client(condition: Condition) -> FlaskClient:
     health = Health()
     health.report("poll", TaskState.FAILING, "ValueError: lost")
-    readiness = Readiness(
-        compiled_policies=make_state().compiled_policies,
+    readiness = ToldReadiness(
         health=health,
         conditions={"watches synced": condition, "not stopping": lambda: True},
         remarks=lambda: ["cpu.node: HTTP 503"],
@@ -58,9 +77,9 @@ def test_a_ready_replica_tells_policy_remarks_and_tasks(client: FlaskClient) -> 
     assert response.get_json() == {
         "ready": True,
         "lacking": [],
-        "policyHash": "abc",
+        "policyHash": make_memory().compiled_policies.current.digest,
         "plan": None,
-        "resources": {},
+        "resources": {"cpu": {"fresh": 0, "nodes": 0}},
         "prometheus": dict.fromkeys(("seconds", "queries", "series", "samples", "uncounted"), ANY),
         "awaitsSignals": False,
         "standby": False,
@@ -121,9 +140,7 @@ def test_a_question_about_no_pod_gets_an_error(client: FlaskClient, query: str, 
 def private_client(remarks: list[str]) -> FlaskClient:
     health = Health()
     health.report("poll", TaskState.FAILING, "KeyError: shop/web-0")
-    readiness = Readiness(
-        compiled_policies=make_state().compiled_policies, health=health, conditions={}, remarks=lambda: remarks
-    )
+    readiness = ToldReadiness(health=health, conditions={}, remarks=lambda: remarks)
     return create_admin_app(readiness, RequestMetrics().registry, explained, private_diagnostics=True).test_client()
 
 
@@ -167,9 +184,7 @@ def test_other_paths_and_methods_get_an_error_in_json(client: FlaskClient) -> No
 
 
 def test_the_listener_serves_until_it_is_told_to_stop(condition: Condition) -> None:
-    readiness = Readiness(
-        compiled_policies=make_state().compiled_policies, health=Health(), conditions={"it": condition}, remarks=list
-    )
+    readiness = ToldReadiness(health=Health(), conditions={"it": condition}, remarks=list)
     server = AdminServer(create_admin_app(readiness, RequestMetrics().registry, explained), host="127.0.0.1", port=0)
     stop = threading.Event()
     thread = threading.Thread(target=server.run, args=(stop,))
@@ -186,7 +201,7 @@ def test_the_listener_serves_until_it_is_told_to_stop(condition: Condition) -> N
 
 def test_a_port_that_is_taken_ends_the_start() -> None:
     app = create_admin_app(
-        Readiness(compiled_policies=make_state().compiled_policies, health=Health(), conditions={}, remarks=tuple),
+        ToldReadiness(health=Health(), conditions={}, remarks=tuple),
         CollectorRegistry(),
         explained,
     )

@@ -15,7 +15,7 @@ from extender.handler import ExtenderHandler
 from extender.http.app import LARGEST_BODY, FastPathMiddleware, create_app
 from extender.metrics import RequestMetrics
 from simulator.clock import ManualClock
-from tests.extender.fakes import FakeNodes, make_judge, make_state
+from tests.extender.fakes import FakeNodes, judge_of, make_judge, make_state
 from tests.policies.placement.cases import make_standing
 from tests.raw import raw_pod
 
@@ -126,7 +126,7 @@ def test_a_pod_that_cannot_be_read_passes_and_preempts_nobody(pod: object) -> No
 @pytest.mark.expects_traceback("RuntimeError: lost")
 def test_an_internal_error_passes_every_node_scores_alike_and_vetoes_preemption() -> None:
     meters = RequestMetrics()
-    judge = ExtenderHandler(make_state(nodes=FakeNodes(failure=RuntimeError("lost"))))
+    judge = judge_of(make_state(nodes=FakeNodes(failure=RuntimeError("lost"))))
     client = make_client(judge, meters)
 
     filtered = client.post("/v1/filter", json=NAMES)
@@ -145,7 +145,7 @@ def test_a_storm_of_errors_is_logged_once_a_minute_and_counted_each_time(
     clock: ManualClock, caplog: pytest.LogCaptureFixture
 ) -> None:
     meters = RequestMetrics()
-    judge = ExtenderHandler(make_state(nodes=FakeNodes(failure=RuntimeError("lost"))))
+    judge = judge_of(make_state(nodes=FakeNodes(failure=RuntimeError("lost"))))
     client = create_app(judge, meters, clock=clock).test_client()
 
     for _ in range(5):

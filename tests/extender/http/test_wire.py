@@ -1,7 +1,7 @@
 """Requests as kube-scheduler sends them, with their exact replies (tests/wire)."""
 
 import json
-from dataclasses import replace
+import threading
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +16,7 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.plans import Plan, PlanPhase, PlanSlot, Quota
 from tests.builders import NOW, make_node, make_resources
-from tests.extender.fakes import FakeNodes, make_state
+from tests.extender.fakes import FakeNodes, judge_of, make_state
 from tests.policies.placement.cases import make_standing
 
 CASES = sorted((Path(__file__).parents[2] / "wire").glob("*.json"))
@@ -24,9 +24,9 @@ CASES = sorted((Path(__file__).parents[2] / "wire").glob("*.json"))
 
 def _judge(state: dict[str, Any]) -> ExtenderHandler:
     nodes = FakeNodes(uses=state.get("uses", {}), priorities=state.get("priorities", {}))
-    plans = _plans(state["plan"]) if "plan" in state else PlanTracker()
+    plans = _plans(state["plan"]) if "plan" in state else PlanTracker(PodAndNodeCache(), nudged=threading.Event())
     standings = [make_standing(name, buoyancy) for name, buoyancy in state.get("buoyancy", {}).items()]
-    made = replace(make_state(standings, nodes=nodes, **state.get("policy", {})), plans=plans)
+    made = make_state(standings, nodes=nodes, **state.get("policy", {})).changed(plans=plans)
     for at, node in enumerate(state.get("steered", [])):
         workload = WorkloadRef("Deployment", "shop", "web")
         made.records.put(
@@ -43,7 +43,7 @@ def _judge(state: dict[str, Any]) -> ExtenderHandler:
                 workload=workload,
             )
         )
-    return ExtenderHandler(made)
+    return judge_of(made)
 
 
 def _plans(told: dict[str, Any]) -> PlanTracker:
@@ -60,7 +60,7 @@ def _plans(told: dict[str, Any]) -> PlanTracker:
         for owner, node, wanted, cpu in told["quotas"]
     )
     plan = Plan(name="p", uid="u", phase=PlanPhase.EVICTING, quotas=quotas, hold=told.get("hold", "reservations"))
-    plans = PlanTracker(cache)
+    plans = PlanTracker(cache, nudged=threading.Event())
     plans.plan(None, plan, now=0.0)
     plans.slot(PlanSlot(plan="p", plan_uid="u", revision=1), now=0.0)
     return plans

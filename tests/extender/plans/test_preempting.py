@@ -11,7 +11,7 @@ from policies.placement.preempt import PASSING
 from policies.values.plans import PlanPhase, PlanSlot
 from simulator.clock import ManualClock
 from tests.builders import make_pod
-from tests.extender.fakes import make_state
+from tests.extender.fakes import judge_of, make_state
 from tests.extender.plans.planned import BIG, NAMES, Scene
 from tests.policies.plans.making import make_plan, make_quota, moving_off, pending
 
@@ -23,7 +23,7 @@ def crowded(clock: ManualClock | None = None) -> tuple[Scene, ExtenderHandler]:
     """Let one pod claim what a plan leaves of both nodes, of which it will take one."""
     scene = Scene()
     scene.begin(make_plan(make_quota(requests=BIG), make_quota(node="n2", requests=BIG)))
-    judge = ExtenderHandler(replace(make_state(clock=clock), plans=scene.plans))
+    judge = judge_of(make_state(clock=clock).changed(plans=scene.plans))
     assert judge.filter(pending("a", "api", cpu=200), NAMES).passed == NAMES
     assert judge.filter(POD, NAMES).passed == []
     return scene, judge
@@ -57,7 +57,7 @@ def test_nor_if_it_is_kept_from_more_nodes_than_can_be_remembered() -> None:
 def test_nor_does_a_planned_one_whose_place_was_taken_since_the_filter_refused_it() -> None:
     scene = Scene()
     scene.begin(moving_off("n2", make_plan(make_quota())))
-    judge, pod = ExtenderHandler(replace(make_state(), plans=scene.plans)), pending("b")
+    judge, pod = judge_of(make_state().changed(plans=scene.plans)), pending("b")
     assert judge.filter(pod, ["n2"]).passed == []
 
     scene.put(make_pod("a", node="n1", workload="web", cpu=100))
@@ -76,7 +76,7 @@ def test_nor_does_a_planned_one_whose_place_was_taken_since_the_filter_refused_i
 def test_nor_does_one_that_a_plan_kept_waiting_which_ended_in_between(ends: Callable[[Scene], None]) -> None:
     scene = Scene()
     scene.begin(make_plan(make_quota(), hold="all"))
-    judge = ExtenderHandler(replace(make_state(), plans=scene.plans))
+    judge = judge_of(make_state().changed(plans=scene.plans))
     assert judge.filter(POD, NAMES).passed == []
 
     ends(scene)
@@ -89,7 +89,7 @@ def test_nor_does_one_that_a_plan_keeps_waiting_which_is_not_validated_yet() -> 
     scene, large = Scene(), pending("c", "api", cpu=300)
     installing = make_plan(make_quota(requests=BIG), make_quota(node="n2", requests=BIG), phase=PlanPhase.INSTALLING)
     scene.begin(installing)
-    judge = ExtenderHandler(replace(make_state(), plans=scene.plans))
+    judge = judge_of(make_state().changed(plans=scene.plans))
     assert judge.filter(large, NAMES).passed == []
     assert judge.preempt(large, VICTIMS).veto == PASSING
     assert not scene.was_nudged()
@@ -104,7 +104,7 @@ def test_nor_does_one_that_a_plan_keeps_waiting_which_is_not_validated_yet() -> 
 def test_nor_does_one_that_was_held_for_a_blocking_run_until_just_now(clock: ManualClock) -> None:
     scene = Scene()
     scene.begin(make_plan(revision=0, phase=PlanPhase.COMPUTING))
-    judge = ExtenderHandler(replace(make_state(clock=clock), plans=scene.plans))
+    judge = judge_of(make_state(clock=clock).changed(plans=scene.plans))
     clock.advance(4.9)
     assert judge.filter(POD, NAMES).passed == []
 

@@ -5,10 +5,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from extender.lease import PlanAcknowledgement
-from extender.plans.tracker import PlanTracker
 from simulator.clock import ManualClock
-from sources.kube.leases import LEFT_OUT, PLAN, SCHEDULERS
+from sources.kube.leases import LEFT_OUT, PLAN, RESERVATIONS, SCHEDULERS
 from tests.builders import make_node, make_pod
+from tests.extender.fakes import make_state
 from tests.extender.plans.planned import BIG, NAMES, SLOT, Scene
 from tests.policies.plans.making import make_plan, make_quota, moving_off, pending
 
@@ -60,7 +60,7 @@ def test_a_plan_whose_slot_is_silent_is_dropped_and_whoever_waits_is_woken() -> 
 
 
 def test_a_leader_lives_whose_lease_was_seen_or_has_changed() -> None:
-    plans = PlanTracker()
+    plans = Scene().plans
     assert math.isinf(plans.leader_silent_for(0.0))
 
     plans.leader(("d", "1"), now=1.0)
@@ -84,17 +84,35 @@ def test_the_first_preempt_call_counts_until_the_pod_is_bound() -> None:
     assert scene.plans.preempting_for(pod, now=9.0) == 0.0
 
 
+def test_the_first_preempt_call_counts_for_an_hour() -> None:
+    plans, pod = Scene().plans, pending("a")
+    plans.preempting_for(pod, now=20.0)
+
+    plans.step(3620.0)
+    assert plans.preempting_for(pod, now=3620.0) == 3600.0
+    plans.step(3620.1)
+    assert not plans.preempting
+
+
 def test_our_lease_speaks_of_a_plan_once_all_pods_are_known(clock: ManualClock) -> None:
     scene, synced = Scene(), [False]
     scene.begin()
-    word = PlanAcknowledgement(scene.plans, synced=lambda: synced[0], clock=clock, schedulers=lambda: ("a", "b"))
+    memory = make_state().changed(plans=scene.plans)
+    served = ",".join(memory.compiled_policies.current.policy.scope.scheduler_names)
+    word = PlanAcknowledgement(memory, synced=lambda: synced[0], clock=clock)
     before: Mapping[str, str | None] = word.words()
 
     synced[0] = True
     word.told(word.words(), {}, at=clock.monotonic())
 
-    assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: "", "bayplan.dev/enforce": ""}
-    assert word.words() == {PLAN: "u/1", LEFT_OUT: None, SCHEDULERS: "a,b", "bayplan.dev/enforce": ""}
+    assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: "", "bayplan.dev/enforce": "*", RESERVATIONS: ""}
+    assert word.words() == {
+        PLAN: "u/1",
+        LEFT_OUT: None,
+        SCHEDULERS: served,
+        "bayplan.dev/enforce": "*",
+        RESERVATIONS: "",
+    }
     assert scene.plans.active_plan.obeyed is not None
     assert scene.plans.active_plan.obeyed.told_at == clock.monotonic()
 

@@ -9,7 +9,7 @@ import pytest
 from extender.caches import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
 from extender.http.codec import Victims
 from extender.http.packed_names import UNRATED, IndexedNames, NodeTable
-from extender.scores.cache import NodeScoreCache, Readings, ResourceSample
+from extender.scores.cache import NodeScoreCache, Readings
 from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
 from policies.placement.preempt import VictimRelief
@@ -255,7 +255,6 @@ def test_a_node_that_nobody_knows_has_no_standing(scene: Scene) -> None:
     scene.board.turn("n9")
 
     assert scene.board.standing("n9") is None
-    assert scene.board.measured("n9") == {"cpu": ResourceSample(), "llc": ResourceSample()}
 
 
 def test_a_victims_share_is_its_request_by_the_ratio_of_its_workload(scene: Scene) -> None:
@@ -304,10 +303,10 @@ def test_before_the_first_poll_a_victim_has_no_share(scene: Scene) -> None:
     assert (option.priorities, option.look(), option.most()) == ([7], VictimRelief(), 0.0)
 
 
-def test_what_was_measured_is_told_with_its_age(scene: Scene) -> None:
+def test_what_was_measured_is_told_until_it_is_stale(scene: Scene) -> None:
     scene.read(0.95)
 
-    assert scene.board.measured("n1") == {"cpu": ResourceSample(0.95, 10.0), "llc": ResourceSample(0.1, 10.0)}
+    assert scene.board.current_history(now=NOW).resources["cpu"].node.newest("n1") == 0.95
     assert scene.board.current_history(now=NOW + 100).resources["cpu"].node.newest("n1") is None
 
 

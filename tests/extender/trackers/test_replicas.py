@@ -5,14 +5,13 @@ from dataclasses import replace
 import pytest
 
 from extender.caches import PodAndNodeCache
-from extender.handler import ExtenderHandler
 from extender.trackers.replicas import ReplicaTracker
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase
 from simulator.clock import ManualClock
 from tests.builders import NOW, make_node, make_pod
-from tests.extender.fakes import ONE_VICTIM, OVERLOADED, make_state
+from tests.extender.fakes import ONE_VICTIM, OVERLOADED, judge_of, make_state
 from tests.policies.eviction_records import make_record
 
 
@@ -121,10 +120,10 @@ def test_a_pod_that_cannot_start_says_nothing_of_another_revision_or_ordinal():
 
 def _handler(*pods, records=()):
     clock = ManualClock()
-    state = replace(make_state([OVERLOADED], clock=clock), replicas=_Watched(*pods).tracker)
+    state = make_state([OVERLOADED], clock=clock).changed(replicas=_Watched(*pods).tracker)
     for record in records:
         state.records.put(record)
-    return ExtenderHandler(state), clock
+    return judge_of(state), clock
 
 
 def test_a_pod_that_has_preempted_is_awaited_while_its_volume_is_provisioned():

@@ -1,11 +1,8 @@
 """The filter sends a single move's replacement to the node that was checked, and no pod waits for that."""
 
-from dataclasses import replace
-
 import pytest
 
 from extender.caches import PodAndNodeCache
-from extender.handler import ExtenderHandler
 from extender.http.packed_calls import filter_packed
 from extender.trackers.reservations import ReservationTracker
 from policies.eviction.reservations import ReservedNodes
@@ -16,7 +13,7 @@ from policies.values.pods import Owner
 from simulator.clock import ManualClock
 from tests.builders import make_pod
 from tests.descheduler.builders import make_record
-from tests.extender.fakes import make_state
+from tests.extender.fakes import judge_of, make_state
 from tests.extender.http.packed_requests import QUIET, packed, table_of
 from tests.policies.placement.cases import make_standing, make_view
 
@@ -30,8 +27,8 @@ class Replica:
         self.clock, self.cache = ManualClock(), PodAndNodeCache()
         self.tracker = ReservationTracker(self.cache)
         standings = [make_standing(name, 0.0 if name in overloaded else 0.5) for name in NODES]
-        self.state = replace(make_state(standings, clock=self.clock), reservations=self.tracker)
-        self.handler = ExtenderHandler(self.state)
+        self.state = make_state(standings, clock=self.clock).changed(reservations=self.tracker)
+        self.handler = judge_of(self.state)
         self.record(**record)
 
     def record(self, name="first", **changes):

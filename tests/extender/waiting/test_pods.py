@@ -1,6 +1,6 @@
 """Buoyancy holds, pods waiting for a plan, and the times of first preempt calls."""
 
-from extender.waiting.pods import FirstPreemptCalls, PlanWait, PlanWaitList, WaitingPod, WaitingPods, named_if_few
+from extender.waiting.pods import PlanWait, PlanWaitList, WaitingPod, WaitingPods, named_if_few
 
 
 def test_the_first_refusal_counts() -> None:
@@ -96,19 +96,6 @@ def test_nodes_that_claims_kept_from_somebody_are_found_again() -> None:
 
     assert waiting.kept_by_claims(["n1", "n2"])
     assert not waiting.kept_by_claims(["n2"])
-
-
-def test_the_first_call_counts_until_the_pod_is_bound_or_an_hour_has_passed() -> None:
-    calls = FirstPreemptCalls()
-
-    assert calls.since("a", now=1.0) == 1.0
-    assert calls.since("a", now=9.0) == 1.0
-    calls.forget("a")
-    assert calls.since("a", now=20.0) == 20.0
-    calls.sweep(20.0 + 3600.0)
-    assert len(calls) == 1
-    calls.sweep(20.1 + 3600.0)
-    assert not calls
 
 
 def test_a_pod_that_was_gone_before_it_was_answered_waits_for_ten_seconds_at_most() -> None:

@@ -7,19 +7,20 @@ import pytest
 
 from extender.replica_state import ReplicaState
 from extender.waiting.pods import PlanWait, WaitingPod
-from extender.waiting.requeue import ANNOTATION, OwnPod, Waker
+from extender.waiting.requeue import ANNOTATION, Waker
 from policies.values.plans import PlanSlot
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
+from sources.kube.heartbeats import Replica
 from tests.extender.scores.polled import make_memory
 from tests.policies.plans.making import make_plan, make_quota
 from tests.raw import raw_pod
 from tests.simulator.kube.faults import Unconnected
 from tests.stepping import SteppingEvent
 
-OWN = OwnPod("bayplan-system", "extender-0")
+OWN = Replica("bayplan-system", "extender-0")
 
 
 @pytest.fixture

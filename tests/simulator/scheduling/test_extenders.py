@@ -4,14 +4,13 @@ import json
 
 import pytest
 
-from extender.handler import ExtenderHandler
 from extender.http.app import create_app
 from extender.metrics import RequestMetrics
 from simulator.kube.objects import too_many_requests
 from simulator.kube.writes import Writer
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
-from tests.extender.fakes import make_state
+from tests.extender.fakes import judge_of, make_state
 from tests.policies.placement.cases import make_standing
 from tests.raw import raw_node, raw_pod
 from tests.simulator.scheduling.clusters import condition, message, pending, placed, run
@@ -91,7 +90,7 @@ def test_after_errors_a_pod_backs_off_for_longer_and_longer(api, clock, monkeypa
 
 def test_the_shipped_one_keeps_pods_off_an_overloaded_node(api):
     state = make_state([make_standing("n1", -0.5), make_standing("n2", 0.5)])
-    extender = WsgiExtender(app=create_app(ExtenderHandler(state), RequestMetrics()))
+    extender = WsgiExtender(app=create_app(judge_of(state), RequestMetrics()))
     api.put(raw_node("n1"), raw_node("n2", cpu=1000), raw_pod("p", node=None))
     assert KubeScheduler(api, name="bayplan-scheduler", extenders=[extender]).step() == 1
     assert placed(api)["p"] == "n2"
