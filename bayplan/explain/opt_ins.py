@@ -11,7 +11,7 @@ from policies.eviction.checks.surge import is_single_worker, name_opt_ins, why_n
 from policies.eviction.checks.versions import FLOATING_TAG
 from policies.eviction.checks.work import check_work_in_progress
 from policies.eviction.checks.work_in_progress import find_work_sign
-from policies.eviction.checks.workers import describe_no_service
+from policies.eviction.checks.workers import why_no_server
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.model.loading import load_preset
@@ -32,7 +32,7 @@ def describe_opt_ins(pods: Sequence[Pod], cluster: Cluster) -> Iterator[str]:
         yield from (f"by default, it stays: {why.removeprefix(f'{pod}: ')}" for why in _why_kept(candidate, context))
         if SERVICES not in cluster.unreadable and check_work_in_progress(candidate, context):
             sign = find_work_sign(pod, context)
-            why = f"{sign} suggests work in progress" if sign else describe_no_service(cluster)
+            why = f"{sign} suggests work in progress" if sign else why_no_server(pod, cluster)
             advice = f"to move it anyway, annotate it {name_opt_ins(candidate, context)}"
             yield f"by default, it stays while it is busy: {why}; {advice}"
 

@@ -15,13 +15,14 @@ type ServiceKey = tuple[str, tuple[str, str]]
 class Service:
     """A Service. It selects the pods that have all the labels of `selector`, and none if that is empty.
 
-    `local` means that its external or internal traffic policy is `Local`.
+    `local` means that its external or internal traffic policy is `Local`. `only_metrics` is False in older snapshots.
     """
 
     namespace: str
     name: str
     selector: Labels = ()
     local: bool = False
+    only_metrics: bool = False
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"

@@ -93,7 +93,8 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
 
 def encode_service(service: Service) -> Raw:
     spec = {"selector": dict(service.selector), "internalTrafficPolicy": "Local" if service.local else "Cluster"}
-    return manifest("services", namespace=service.namespace, name=service.name) | {"spec": spec}
+    ports = [{"name": "metrics" if service.only_metrics else "http", "port": 8080}]
+    return manifest("services", namespace=service.namespace, name=service.name) | {"spec": spec | {"ports": ports}}
 
 
 def encode_template(template: PodTemplate) -> Raw:

@@ -242,7 +242,8 @@ def _job(rng):
 def _services(names):
     for name in names:
         if name != "unserved":
-            yield Service(namespace=SHOP, name=name, selector=(("app", name),), local=name == "near-by")
+            traits = {"local": name == "near-by", "only_metrics": name == "plain"}
+            yield Service(namespace=SHOP, name=name, selector=(("app", name),), **traits)
 
 
 def _storage():

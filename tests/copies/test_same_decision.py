@@ -176,7 +176,7 @@ def test_a_pod_whose_gates_were_lifted_is_still_known_as_untried(copy):
 def test_what_makes_a_move_safe_is_kept(copy):
     def facts(cluster):
         pods = [*cluster.pods.values()]
-        served = [[service.local for service in selecting(pod, cluster.services)] for pod in pods]
+        served = [[(found.local, found.only_metrics) for found in selecting(pod, cluster.services)] for pod in pods]
         alike = [[bool(pod.version) and pod.version == other.version for other in pods] for pod in pods]
         annotations = [cluster.namespace_annotations.get(pod.namespace) for pod in pods]
         return served, alike, annotations, [(pod.floating_tag, pod.host_network) for pod in pods]

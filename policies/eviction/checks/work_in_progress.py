@@ -6,7 +6,7 @@ Two things must come together: the pod is a worker, and nothing proves that it i
 from collections.abc import Iterator
 from typing import Final
 
-from policies.eviction.checks.workers import describe_no_service, has_probe, has_service
+from policies.eviction.checks.workers import has_probe, why_no_server
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
@@ -62,7 +62,7 @@ def _has_hint(pod: Pod) -> bool:
 
 
 def _lacks_service(pod: Pod, cluster: Cluster, policy: Policy) -> bool:
-    return policy.eviction.only_safe_moves and _may_move(pod) and not has_service(pod, cluster)
+    return policy.eviction.only_safe_moves and _may_move(pod) and why_no_server(pod, cluster) is not None
 
 
 def find_work_sign(pod: Pod, context: EvictionContext) -> str | None:
@@ -104,7 +104,7 @@ def is_idle(pod: Pod, recent: RecentCpu | None) -> bool:
 def describe_work(pod: Pod, context: EvictionContext) -> str | None:
     """Say why a pod may be in the middle of its work. Return None if it is no worker, or is idle."""
     if _lacks_service(pod, context.cluster, context.policy):
-        why = f"{describe_no_service(context.cluster)}, so it counts as a worker"
+        why = f"{why_no_server(pod, context.cluster)}, so it counts as a worker"
     elif sign := find_work_sign(pod, context):
         why = f"{sign} suggests work in progress"
     else:

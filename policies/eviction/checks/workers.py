@@ -27,6 +27,14 @@ def describe_no_service(cluster: Cluster) -> str:
     return "it has no probe and no Services were saved" if cluster.services is None else "no Service selects it"
 
 
+def why_no_server(pod: Pod, cluster: Cluster) -> str | None:
+    """Say why the Services do not show that a pod answers requests, or return None if they do."""
+    services = selecting(pod, cluster.services or {})
+    if not services:
+        return None if has_service(pod, cluster) else describe_no_service(cluster)
+    return "its Services expose only metrics" if all(service.only_metrics for service in services) else None
+
+
 def has_probe(pod: Pod, cluster: Cluster) -> bool:
     """Return whether a pod's template has a readiness probe or gate."""
     template = cluster.templates.get(pod.owner.uid) if pod.owner else None

@@ -1,5 +1,6 @@
 """Decoders for nodes, namespaces, Services, PodDisruptionBudgets, storage objects and pod groups."""
 
+import re
 from collections.abc import Iterator, Mapping
 from sys import intern
 from typing import Any, Final, NamedTuple
@@ -36,6 +37,7 @@ from sources.kube.decode.fields import (
 
 _Raw = Mapping[str, Any]
 _KUBELET_CONDITIONS: Final = frozenset({"MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"})
+_MONITORING: Final = re.compile(r".*metrics?|prom(etheus)?|telemetry|monitor(ing)?|exporter|health(z|check)?|pprof")
 
 
 def decode_node(raw: _Raw) -> Node:
@@ -107,12 +109,23 @@ def decode_service(raw: _Raw) -> Service:
     metadata = raw["metadata"]
     spec = raw.get("spec") or {}
     selector = None if spec.get("type") == "ExternalName" else spec.get("selector")
+    is_internal = spec.get("type") in {None, "ClusterIP"}
+    scraped = (metadata.get("annotations") or {}).get("prometheus.io/port") if is_internal else None
     return Service(
         namespace=intern(metadata["namespace"]),
         name=metadata["name"],
         selector=tuple(sorted(labels_of(selector).items())),
         local="Local" in {spec.get("externalTrafficPolicy"), spec.get("internalTrafficPolicy")},
+        only_metrics={_is_for_monitoring(port, scraped) for port in spec.get("ports") or ()} == {True},
     )
+
+
+def _is_for_monitoring(port: _Raw, scraped: str | None) -> bool:
+    """A web server's one port may be scraped too, so that counts only if no name, protocol or number says more."""
+    if words := {*re.findall("[a-z]+", port.get("name") or "")} - {"tcp"}:
+        return any(map(_MONITORING.fullmatch, words))
+    says_more = port.get("appProtocol") or port.get("port") in {80, 443}
+    return not says_more and scraped in {str(port.get("port")), str(port.get("targetPort"))}
 
 
 def decode_pdb(raw: Mapping[str, Any]) -> Pdb:

@@ -64,6 +64,9 @@
 - {<<: *unserved, name: one that is idle, recent: {peak: 0.01}, refused: null}
 - {<<: *unserved, name: one with a GPU, pod: *gpu, recent: {peak: 0.0}, refused: the usage of its device is not measured}
 - {<<: *unserved, name: a Service selects it, services: &served [{name: web}], refused: null}
+- &scraped {<<: *unserved, name: its Service has only metrics, services: [{name: m, only_metrics: true}], refused: only metrics}
+- {<<: *scraped, name: and it is idle, recent: {peak: 0.01}, refused: null}
+- {<<: *scraped, name: and another has more, services: [{name: m, only_metrics: true}, {name: web}], refused: null}
 - {<<: *unserved, name: a Service without a selector, services: [{name: web, selector: {}}]}
 - {<<: *unserved, name: a word adds protection, services: *served, pod: *agent, refused: '"agent" in its name'}
 - {<<: *unserved, name: no word takes any away, services: *served, pod: {workSign: answers-requests, graceSeconds: 600}, refused: 600 s}

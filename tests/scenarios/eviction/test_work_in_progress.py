@@ -9,6 +9,7 @@ import pytest
 from bayplan.cluster.live_sources import LiveSources
 from policies.values.pods import LATENCY, MOVE_FOR_LOAD
 from policies.values.surges import SURGE, SurgePhase
+from simulator.cluster import service
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel
 from simulator.prometheus import SimulatedPrometheus
@@ -219,6 +220,21 @@ def test_a_busy_worker_stays_on_a_node_whose_taint_it_does_not_tolerate(only_saf
 
         assert shop.until(lambda: CHECK in shop.refusals or shop.evicted(), 900)
         assert shop.places("worker") == {"n1" if only_safe_moves else "n2": 1}
+
+
+@pytest.mark.parametrize(
+    ("port", "uses", "node"), [("metrics", BUSY, "n1"), ("metrics", IDLE, "n2"), ("http", BUSY, "n2")]
+)
+def test_a_single_replica_whose_service_has_only_metrics_moves_once_it_is_idle(port, uses, node):
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("invoicer", "n1", uses=uses, spec=pod_spec(), serves=False)
+        shop.server.put(merged(service("invoicer", namespace="shop"), {"spec": {"ports": [{"name": port, "port": 1}]}}))
+        shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
+        shop.enforce()
+        shop.until(shop.evicted, 420)
+
+        assert shop.places("invoicer") == {node: 1}
+        assert node == "n2" or "its Services expose only metrics" in shop.refusals[CHECK]
 
 
 def test_a_namespace_lets_only_its_workers_with_several_replicas_surge():

@@ -52,6 +52,8 @@ def _signs() -> Iterator[str]:
         "* A **worker** has a word such as `worker`, `consumer` or `celery`, also in its command or in the label "
         "`app.kubernetes.io/component`. Other signs are a long grace period, a GPU without a readiness probe, and a "
         "positive `controller.kubernetes.io/pod-deletion-cost`. `policies/values/work_signs.py` has all the words.\n"
+        "* A Service exposes **only metrics** if each port has a name such as `metrics`, `prometheus` or `health`. An "
+        "unnamed internal port counts if the Service's `prometheus.io/port` names it, except for 80 and 443.\n"
         "* A program with **state** has a word such as `db`, `cache` or `wordpress`, or a store's port such as 5432. "
         "Its only replica surges only if it has a readiness probe. With a word such as `beat`, `cron` or `leader`, it "
         "needs an opt-in. `policies/values/state_signs.py` has all the words and ports."

@@ -27,7 +27,7 @@ from sources.kube.decode.fields import (
     unix_seconds,
     unix_seconds_or_none,
 )
-from sources.kube.decode.objects import decode_node, decode_pdb
+from sources.kube.decode.objects import decode_node, decode_pdb, decode_service
 from tests.builders import GIB, NOW
 from tests.sources.kube.raw import raw_node
 
@@ -154,3 +154,25 @@ def test_a_node_keeps_its_conditions_except_the_kubelets_healthy_ones() -> None:
         ("MemoryPressure", "True", None),
         ("KernelReady", "False", 60.0),
     ]
+
+
+@pytest.mark.parametrize(
+    ("ports", "kind", "only_metrics"),
+    [
+        *(([{"name": name}], None, True) for name in ("metrics", "http-metrics", "prometheus", "telemetry")),
+        ([{"name": "metrics"}, {"name": "healthz"}], None, True),
+        ([{"name": "metrics"}, {"name": "https"}], None, False),
+        ([{"port": 9102}], "ClusterIP", True),
+        ([{"name": "tcp-9000", "port": 9000, "targetPort": 9102}], None, True),
+        ([{"port": 8080}], None, False),
+        ([{"name": "http", "port": 9102}], None, False),
+        ([{"appProtocol": "http", "port": 9102}], None, False),
+        ([{"port": 80, "targetPort": 9102}], None, False),
+        ([{"port": 9102}], "LoadBalancer", False),
+        (None, None, False),
+    ],
+)
+def test_a_service_has_only_metrics_if_no_port_may_serve_requests(ports, kind, only_metrics):
+    metadata = {"namespace": "shop", "name": "web", "annotations": {"prometheus.io/port": "9102"}}
+
+    assert decode_service({"metadata": metadata, "spec": {"type": kind, "ports": ports}}).only_metrics is only_metrics
