@@ -6,7 +6,7 @@ from typing import Final
 from policies.eviction.checks.evicts_first import EVICTS_FIRST
 from policies.eviction.checks.node_traffic import NODE_TRAFFIC
 from policies.eviction.checks.order import CHECK_NAMED, RefusalDuration
-from policies.eviction.checks.storage import LOCAL_STORAGE
+from policies.eviction.checks.storage import LOCAL_STATE, LOCAL_STORAGE
 from policies.eviction.checks.surge import is_single_worker, name_opt_ins, why_no_surge
 from policies.eviction.checks.versions import FLOATING_TAG
 from policies.eviction.checks.work import check_work_in_progress
@@ -21,7 +21,7 @@ from policies.values.cluster import CLAIMS, SERVICES, Cluster
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
 
-_BY_SPEC: Final = (LOCAL_STORAGE, NODE_TRAFFIC, FLOATING_TAG)
+_BY_SPEC: Final = (LOCAL_STORAGE, LOCAL_STATE, NODE_TRAFFIC, FLOATING_TAG)
 
 
 def describe_opt_ins(pods: Sequence[Pod], cluster: Cluster) -> Iterator[str]:

@@ -8,7 +8,7 @@ from typing import Final
 from policies.eviction.checks.evicts_first import EVICTS_FIRST
 from policies.eviction.checks.node_traffic import NODE_TRAFFIC
 from policies.eviction.checks.stateful import DATA_STORE
-from policies.eviction.checks.storage import STATEFUL_SET
+from policies.eviction.checks.storage import LOCAL_STATE, STATEFUL_SET
 from policies.eviction.checks.versions import FLOATING_TAG
 from policies.eviction.checks.work import WORK_IN_PROGRESS
 from policies.eviction.checks.work_in_progress import may_be_worker
@@ -18,10 +18,14 @@ from policies.values.cluster import Cluster
 from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 
 LIFTED_BY_OPT_IN: Final = frozenset(
-    {STATEFUL_SET, DATA_STORE, GATEWAY, WORK_IN_PROGRESS, EVICTS_FIRST, FLOATING_TAG, NODE_TRAFFIC}
+    {STATEFUL_SET, DATA_STORE, LOCAL_STATE, GATEWAY, WORK_IN_PROGRESS, EVICTS_FIRST, FLOATING_TAG, NODE_TRAFFIC}
 )
 IF_TWO_MAY_RUN: Final = "if two copies may run"
-_CONDITIONS: Final = {FLOATING_TAG: "its version may change", NODE_TRAFFIC: "connections may be lost"}
+_CONDITIONS: Final = {
+    FLOATING_TAG: "its version may change",
+    NODE_TRAFFIC: "connections may be lost",
+    LOCAL_STATE: "its files may be lost",
+}
 
 
 def opt_in_command(pod: Pod, cluster: Cluster, annotation: str = MOVE_FOR_LOAD) -> str | None:

@@ -37,7 +37,7 @@ _LONGEST_WAIT: Final = 7 * 86_400
 _USABLE: Final = {"ready": True, "cordoned": False, "taints": ()}
 _MOST: Final = 100  # replicas or evictions that a change may add
 _CONDITIONS: Final = {
-    MOVE_FOR_LOAD: " (only if its work and connections may be interrupted)",
+    MOVE_FOR_LOAD: " (only if its work, connections and files may be lost)",
     SURGE: " (only if two copies may run)",
     SAFE_VOLUMES: " (only if the content may be lost)",
 }

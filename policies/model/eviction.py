@@ -367,8 +367,8 @@ class Eviction(Section):
     )
     only_safe_moves: Flag = Field(
         default=False,  # the paper and kubernetes-sigs/descheduler evict outright
-        description="Turns on the safety checks `evicts-first`, `floating-tag`, `other-version` and `node-traffic`. A "
-        "pod without a Service then counts as a worker, and a single worker gets no second copy.",
+        description="Turns on the safety checks `evicts-first`, `floating-tag`, `other-version`, `node-traffic` and "
+        "`local-state`. A pod without a Service then counts as a worker, and a single worker gets no second copy.",
     )
     move_cost: MoveCost = Field(default=MoveCost(), description="Which pods Bayplan prefers to move.")
     stateful_sets_for_load: Literal["always", "opt-in"] = Field(

@@ -1,4 +1,4 @@
-"""The names and ports that suggest state. They can only keep a pod from surging.
+"""The names and ports that suggest state. They can only keep a pod in place.
 
 A false sign costs a move and a missed one may cost data, so one word of a name is enough.
 """
@@ -13,6 +13,8 @@ from policies.values.data_stores import DATA_STORES
 
 SOME_STATE: Final = "stateful"
 """Stands in for a sign that masking or a replay cannot carry over."""
+UNSAVED: Final = "unsaved"
+"""Stands in, in a replay, for the images and ports that an older snapshot lacks."""
 CLIENT_SIDECARS: Final = frozenset(
     {"istio-proxy", "linkerd-proxy", "consul-dataplane", "daprd", "vault-agent", "openbao-agent", "consul-template"}
     | {"cloud-sql-proxy", "cloudsql-proxy", "alloydb-auth-proxy", "pgbouncer", "jaeger-agent"}
@@ -25,9 +27,9 @@ RUNS_ONCE: Final = frozenset(
 """The words that suggest work that must not run twice."""
 
 _WORDS: Final[Mapping[str, str]] = {
-    "a store": f"{SOME_STATE} db database datastore storage sql sqlite pg cache queue broker mq ldap registry eureka "
-    "consul vault openbao nacos nfs ftp sftp rsync rsyncd smtp postfix mail mailhog mailpit localstack azurite "
-    "loki tempo ingester jaeger zipkin alertmanager pushgateway graphite statsd logstash fluentd",
+    "a store": f"{SOME_STATE} {UNSAVED} db database datastore storage sql sqlite pg cache queue broker mq ldap "
+    "registry eureka consul vault openbao nacos nfs ftp sftp rsync rsyncd smtp postfix mail mailhog mailpit "
+    "localstack azurite loki tempo ingester jaeger zipkin alertmanager pushgateway graphite statsd logstash fluentd",
     "a program that keeps files or sessions": "grafana wordpress drupal joomla ghost mediawiki nextcloud owncloud "
     "typo3 cms wiki dokuwiki moodle magento prestashop matomo redmine odoo strapi directus "
     "gitea gogs forgejo gitlab nexus artifactory chartmuseum sonarqube keycloak dex vaultwarden n8n nodered metabase "

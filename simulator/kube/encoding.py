@@ -19,7 +19,7 @@ from policies.values.pods import (
 )
 from policies.values.resources import CPU, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
 from policies.values.services import Service
-from policies.values.state_signs import SOME_STATE
+from policies.values.state_signs import SOME_STATE, UNSAVED
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, NodeStorage, StorageClass, Volume
 from policies.values.work_signs import COSTLY_TO_DELETE, WEB_SERVER, WORK_WORDS
@@ -153,7 +153,7 @@ def _image_name(pod: Pod) -> str:
     if pod.pauses or pod.data_store:
         return "pause" if pod.pauses else pod.data_store
     if pod.state_sign is None or pod.state_sign.isdigit():
-        return SOME_STATE
+        return SOME_STATE if pod.state_sign else UNSAVED
     return f"main-{pod.state_sign}" if pod.state_sign else "main"
 
 

@@ -1,6 +1,6 @@
 """Lets a Deployment's pod surge without a readiness probe, as its own rolling update does, but with a longer wait.
 
-A sign of state withholds that permission. It never keeps a pod that has a probe.
+A sign of state withholds that permission.
 """
 
 from typing import Final

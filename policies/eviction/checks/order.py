@@ -265,6 +265,14 @@ SAFETY_CHECKS: Final[tuple[SafetyCheck, ...]] = (
         protects="being workers (they move only while idle)",
         remedy='annotate those whose work may be interrupted with `bayplan.dev/move-for-load: "true"`',
     ),
+    SafetyCheck(
+        storage.LOCAL_STATE,
+        storage.check_local_state,
+        reads=Reads.WORKLOAD,
+        traits=_ONLY_IF_IT_WORKS,
+        protects="being single replicas with a sign of state",
+        remedy='annotate those whose files may be lost with `bayplan.dev/move-for-load: "true"`',
+    ),
     # The state of its node and workload.
     SafetyCheck(
         workload.SOURCE_NODE,

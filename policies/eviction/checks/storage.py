@@ -4,7 +4,8 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.checks.injected_volumes import injected_empty_dirs
-from policies.eviction.checks.stateful import opts_in
+from policies.eviction.checks.stateful import is_single, opts_in, written_volumes
+from policies.eviction.checks.surge import name_opt_ins
 from policies.eviction.context import EvictionContext
 from policies.eviction.local_data import nodes_with_data, why_data_is_unknown
 from policies.model.policy import Policy
@@ -27,6 +28,7 @@ from policies.values.pods import (
 )
 from policies.values.resources import has_devices
 from policies.values.scale_ups import cluster_autoscaler_namespaces
+from policies.values.state_signs import RUNS_ONCE, UNSAVED, describe_sign
 from policies.values.volumes import Volume
 from policies.values.workload_kinds import traits_of
 
@@ -199,6 +201,27 @@ def _reaches_one_node(volume: Volume, context: EvictionContext) -> bool:
 
 def _is_wide(key: str) -> bool:
     return "zone" in key or "region" in key
+
+
+LOCAL_STATE: Final = "local-state"
+
+
+def check_local_state(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """The pod is a single replica with [a sign of state](#signs-of-workers-and-of-state), and no volume to keep it on.
+
+    What to do: If the files in its containers may be lost, annotate it with `bayplan.dev/move-for-load: "true"`.
+    """
+    pod = candidate.pod
+    if not context.policy.eviction.only_safe_moves or pod.data_store or pod.state_sign in {UNSAVED, *RUNS_ONCE}:
+        return None  # other checks judge these
+    sign = describe_sign(pod.state_sign or "")
+    workload = context.workload(candidate)
+    if sign is None or workload is None or not is_single(workload) or opts_in(MOVE_FOR_LOAD, pod, workload):
+        return None
+    if any(written_volumes(pod, context.cluster)):  # then it needs an opt-in anyway
+        return None
+    advice = f"if its files may be lost, annotate it {name_opt_ins(candidate, context)}"
+    return Refusal(LOCAL_STATE, with_advice(f"{pod}: it is the only replica, and {sign}", advice))
 
 
 IDLE_DATA: Final = "idle-data"

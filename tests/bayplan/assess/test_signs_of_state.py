@@ -63,6 +63,7 @@ KEPT = {
     "extra at /app/drafts": {"spec": app("/app/drafts")},
     "socket": {"spec": app(more=[{"name": "socket", "hostPath": {"path": "/run"}}])},
     "it runs redis": {"spec": app(image="redis:7"), "replicas": 3},
+    'it is the only replica, and "grafana"': {"spec": app(**MAIN | {"image": "grafana/grafana:12"})},
     "its port 5432 suggests PostgreSQL": {"spec": app(ports=[{"containerPort": 5432}])},
     '"runner" in its name, image or command': {"spec": app(image="ci.invalid:5000/actions-runner:2")},
     "its grace period of 600 s": {"spec": app() | {"terminationGracePeriodSeconds": 600}},
@@ -108,7 +109,8 @@ def test_allowing_a_second_copy_discards_no_data():
         (app("/shared", volume="istio-data"), 1),
         (app("/home/argocd"), 1),
         (app(**MAIN | {"name": "cron"}), 0),
-        (app(**MAIN | {"name": "wiki"}), 1),  # a sign of state never keeps a pod that has a probe
+        (app(**MAIN | {"name": "wiki"}), 0),
+        (app(**MAIN | {"ports": [{"containerPort": 6379}]}), 0),
         ({"containers": [WEB, SQL_PROXY]}, 1),
         ({"containers": [SQL_PROXY]}, 0),
         (app("/data"), 0),

@@ -5,12 +5,14 @@ from dataclasses import replace
 import pytest
 
 from policies.values.pods import MOVE_FOR_LOAD
+from policies.values.surges import SURGE as MAY_RUN_TWICE
 from simulator.kube.objects import merged
 from simulator.replay.objects import supporting_objects
 from tests.copies.cluster import full_snapshot
 from tests.scenarios.consolidation.closing import PINNED, SpareNode
 from tests.scenarios.load.installing import install, wait
 from tests.scenarios.plans.outcomes import plans
+from tests.scenarios.recommended import RecommendedShop, pod_spec
 from tests.scenarios.settings import SURGE
 from tests.scenarios.shop import Shop
 
@@ -32,6 +34,26 @@ def test_the_only_redis_stays_on_a_hot_node_until_it_opts_in():
         shop.server.put(merged(owner, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
         wait(shop, 90)
         assert shop.evicted() == ["cache"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("cause", ["load", "a taint"])
+def test_the_only_grafana_keeps_its_files_until_it_opts_in(cause):
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("grafana", "n1", uses=3, spec=pod_spec(), annotations={MAY_RUN_TWICE: "true"})
+        if cause == "load":
+            shop.deploy("base", "n1", uses=5.6, annotations=PINNED)
+        else:
+            shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
+        shop.enforce()
+        shop.wait(300)
+        assert shop.records() == []
+        assert '"grafana" in its name or image' in shop.refusals["local-state"]
+
+        owner = shop.server.find("deployments", "grafana", "shop")
+        shop.server.put(merged(owner, {"metadata": {"annotations": {MOVE_FOR_LOAD: "true"}}}))
+
+        assert shop.until(lambda: shop.evicted() == ["grafana"], 300)
 
 
 @pytest.mark.slow

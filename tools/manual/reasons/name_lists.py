@@ -55,8 +55,8 @@ def _signs() -> Iterator[str]:
         "* A Service exposes **only metrics** if each port has a name such as `metrics`, `prometheus` or `health`. An "
         "unnamed internal port counts if the Service's `prometheus.io/port` names it, except for 80 and 443.\n"
         "* A program with **state** has a word such as `db`, `cache` or `wordpress`, or a store's port such as 5432. "
-        "Its only replica surges only if it has a readiness probe. With a word such as `beat`, `cron` or `leader`, it "
-        "needs an opt-in. `policies/values/state_signs.py` has all the words and ports."
+        "Its only replica needs an opt-in, as does one with a word such as `beat`, `cron` or `leader`. "
+        "`policies/values/state_signs.py` has all the words and ports."
     )
 
 

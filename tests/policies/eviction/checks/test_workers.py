@@ -28,6 +28,7 @@ SIBLINGS = [replace(POD, name=f"web-{at}", uid=f"uid-web-{at}", node=f"n{at + 1}
         "a server": (SERVED, None),
         "no Service": ({}, "no Service selects it, so a second copy might do its work twice; if two copies may run"),
         "a controller": ({"cluster": {"services": {str(WEB): replace(WEB, only_metrics=True)}}}, None),
+        "a server with files of its own": (SERVED | {"pod": {"state_sign": "grafana"}}, None),
         "several replicas": ({"workload": {"wanted": 3}, "others": SIBLINGS}, None),
         "without the setting": ({"eviction": SAFE | {"onlySafeMoves": False}}, None),
         "two copies may run": ({"workload": {"annotations": {SURGE: "true"}}}, None),
