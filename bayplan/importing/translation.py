@@ -68,7 +68,7 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
     result["rules"] = {
         name: {key: setting for key, setting in rule.items() if setting != {}} for name, rule in rules.items()
     }
-    result["eviction"] = {"minReadyReplicas": 1, "surge": {"enabled": True}}
+    result["eviction"] = {"minReadyReplicas": 1}  # without surges, as the original never runs a second copy
     if any(RULE_TYPES[rule.get("type", name)].must_last for name, rule in rules.items()):
         result["eviction"]["misplacedFor"] = "0s"  # the original acts at first sight, and may run only once a day
     result["eviction"] |= _limits(

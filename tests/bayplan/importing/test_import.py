@@ -28,6 +28,7 @@ from tests.bayplan.importing.descheduler_policies import (
     profile,
     run,
 )
+from tests.scenarios.recommended import RecommendedShop, pod_spec
 
 WEB = {"matchLabels": {"app": "web"}}
 
@@ -47,6 +48,20 @@ def test_an_imported_policy_evicts_as_before_and_discards_no_volume_of_its_own(p
 
     assert not policy.eviction.only_safe_moves
     assert policy.eviction.discard_empty_dirs == EmptyDirs()
+
+
+@pytest.mark.slow
+def test_an_imported_policy_never_runs_a_pod_twice():
+    written, _, _ = imported(SIMPLE)
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("invoicer", "n1", uses=0.1, spec=pod_spec(), serves=False)
+        shop.deploy("web", "n1", "n2", uses=0.1, spec=pod_spec())
+        shop.edit("n1", spec={"taints": [{"key": "broken", "effect": "NoSchedule"}]})
+        shop.wait(330)
+        shop.cluster.install(yaml.safe_dump(written | {"enforce": ["shop"]}))
+
+        assert not shop.until(lambda: len(shop.pods("invoicer")) > 1 or len(shop.pods("web")) > 2, 300)
+        assert (shop.places("invoicer"), shop.places("web")) == ({"n1": 1}, {"n2": 2})
 
 
 CONFIG_MAP = wrapped("ConfigMap", data={"policy.yaml": yaml.safe_dump(SIMPLE)})
