@@ -188,7 +188,8 @@ class _Assessor:
             samples = self._sample_workloads(use)
         except QueryError as error:
             self._unknown.append(f"the pods' use cannot be read: {error}")
-        advice = RequestAdvice(overloads, self._workloads, self._occupancy, knows_room=self._knows_room)
+        api = inputs.surroundings.api(cluster.now)
+        advice = RequestAdvice(overloads, self._workloads, self._occupancy, api, knows_room=self._knows_room)
         occupancy = self._occupancy if self._knows_room else None
         fewer = self._find_fewer_nodes(use)
         table = WorkloadTable(self._verdicts, drains, occupancy=occupancy, requests=advice)

@@ -10,10 +10,14 @@ import numpy as np
 from bayplan.assess.pods import admitting_nodes
 from bayplan.assess.usage import Usage
 from bayplan.gathering.overload import Cause, Overload, Workloads
+from bayplan.objectives.autoscalers import hpa_finder
+from policies.explain.higher_request import advise_on_hpa
 from policies.feasibility.occupancy import Occupancy
+from policies.values.cluster import WorkloadRef
 from policies.values.formatting import format_number, format_quantity, name_some
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
+from sources.kube.api import KubeApi
 from sources.signals.past_use import capacity, in_base_units
 
 _FAR_MORE: Final = 1.5  # times the request; arbitrary
@@ -26,11 +30,18 @@ class RequestAdvice:
     """Advises the causes of measured overload. Without `knows_room`, it does not check that larger pods fit."""
 
     def __init__(
-        self, overloads: Sequence[Overload], workloads: Workloads, occupancy: Occupancy, *, knows_room: bool
+        self,
+        overloads: Sequence[Overload],
+        workloads: Workloads,
+        occupancy: Occupancy,
+        api: KubeApi,
+        *,
+        knows_room: bool,
     ) -> None:
         self._workloads = workloads
         self._occupancy = occupancy
         self._knows_room = knows_room
+        self._find_hpa = {resource: hpa_finder(api, resource) for resource in _STEPS}
         self._causes: dict[tuple[str, str], dict[str, Cause]] = defaultdict(dict)
         for overload in overloads:
             for cause in overload.causes:
@@ -38,8 +49,8 @@ class RequestAdvice:
                 if cause.requests is not None and cause.use >= max(_FAR_MORE * cause.requests, cause.requests + least):
                     self._causes[cause.workload, overload.resource][overload.node] = cause
 
-    def of(self, pods: Sequence[Pod], usage: Mapping[str, Usage]) -> Iterator[str]:
-        """Yield a sentence for each resource of which a workload's pods should request more."""
+    def of(self, ref: WorkloadRef, pods: Sequence[Pod], usage: Mapping[str, Usage]) -> Iterator[str]:
+        """Yield the advice for each resource of which a workload's pods should request more."""
         for resource, used in usage.items():
             causes = self._causes.get((self._workloads.name_of(str(pods[0])), resource))
             if not causes or used.peak is None or used.peak <= used.request:
@@ -52,6 +63,8 @@ class RequestAdvice:
             lacks_room = self._knows_room and not self._has_room(pods, resource, amount)
             first = "add room, then " if lacks_room else ""
             yield f"It {fact} and overloads {name_some(sorted(causes))}: {first}request `{resource}: {written}` per pod"
+            if times and (hpa := self._find_hpa[resource](f"{ref.namespace}/{ref.name}", ref.kind)) != "":
+                yield advise_on_hpa(hpa, name)
 
     def _has_room(self, pods: Sequence[Pod], resource: str, amount: int) -> bool:
         rows = self._occupancy.rows

@@ -136,7 +136,7 @@ class WorkloadTable:
         review = next(_signs_of_state(pods[0], ref, self._context), "")
         loses = bool(review or worst) and loses_data(pods[0], self._context)
         usage = {name: Usage.of(pods, name, values) for name, values in samples.items()}
-        requests = ". ".join(self._requests.of(pods, usage))
+        requests = ". ".join(self._requests.of(ref, pods, usage))
         helped = not loses and all(pod.needs_node or pod.with_drains.outcome is Outcome.SURGES for pod in drained)
         change = movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst) if helped else "")
         if needs_naming := bool(drained) and not loses and all(pod.needs_naming for pod in drained):
@@ -265,7 +265,7 @@ def with_objectives(rows: Sequence[WorkloadRow], services: Sequence[ServiceRow])
         row = replace(row, objective=service.objective or "", measurement=service.measurement)
         if service.request is None:
             return row
-        others = [step for step in row.change.split(". ") if step and "request `cpu: " not in step]
+        others = [step for step in row.change.split(". ") if step and not re.search("request `cpu: |by CPU util", step)]
         requests = ". ".join(step for step in others if step in row.requests)
         return replace(row, requests=requests, change=". ".join([service.request["message"].rstrip("."), *others]))
 

@@ -1,15 +1,16 @@
-"""Finds the HorizontalPodAutoscaler that a higher CPU request would affect, with the user's credentials."""
+"""Finds the HorizontalPodAutoscaler that a higher request would affect, with the user's credentials."""
 
 from functools import cache, partial
 
 from extender.page.services import HpaFinder
+from policies.values.resources import CPU
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.decode.fields import MalformedObject
 from sources.kube.surge.hpa import read_autoscalers
 
 
-def hpa_finder(api: KubeApi) -> HpaFinder:
-    """Return a function that names a service's HPA on CPU utilisation: "" if it has none, None if that is unknown."""
+def hpa_finder(api: KubeApi, resource: str = CPU) -> HpaFinder:
+    """Return a function that names a workload's HPA on utilisation: "" if it has none, None if that is unknown."""
     autoscalers_in = cache(partial(read_autoscalers, api))
 
     def find(service: str, kind: str) -> str | None:
@@ -18,6 +19,6 @@ def hpa_finder(api: KubeApi) -> HpaFinder:
             autoscaler = autoscalers_in(namespace).get((kind, name))
         except ApiError, MalformedObject:
             return None
-        return autoscaler.name if autoscaler and autoscaler.by_cpu_request else ""
+        return autoscaler.name if autoscaler and resource in autoscaler.by_request else ""
 
     return find

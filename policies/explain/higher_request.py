@@ -42,13 +42,15 @@ class HigherRequest:
 
     def as_json(self, hpa: str | None = None) -> dict[str, str | None]:
         """Return the advice. `hpa` scales by CPU utilisation; it is empty if none does, and None if that is unknown."""
-        message = self.message
-        if self.cpu and hpa != "":
-            scales = (
-                f"The HPA {hpa} scales it by CPU utilisation:" if hpa else "If an HPA scales it by CPU utilisation,"
-            )
-            message += f" {scales} lower its target in proportion, or it will remove replicas."
+        message = f"{self.message} {advise_on_hpa(hpa, 'CPU')}." if self.cpu and hpa != "" else self.message
         return {"container": self.container or None, "cpu": self.cpu or None, "hpa": hpa or None, "message": message}
+
+
+def advise_on_hpa(hpa: str | None, resource: str) -> str:
+    """Say what a higher request means for the named HPA, or for any if that is not known."""
+    by = f"scales it by {resource} utilisation"
+    scales = f"The HPA {hpa} {by}:" if hpa else f"If an HPA {by},"
+    return f"{scales} lower its target in proportion, or it will remove replicas"
 
 
 def advise_requests(seen: SignalAnalysis, cluster: Cluster) -> dict[str, HigherRequest]:

@@ -217,13 +217,13 @@ class Strategy:
 class Autoscaler:
     """A HorizontalPodAutoscaler. `memory_ratio` is the pods' memory as a share of its target, or 0 without a target.
 
-    `by_cpu_request` means that it scales by CPU utilisation, which is usage as a share of the request.
+    `by_request` has the resources by whose utilisation it scales, which is usage as a share of the request.
     """
 
     name: str
     max_replicas: int
     memory_ratio: float = 0.0
-    by_cpu_request: bool = False
+    by_request: frozenset[str] = frozenset()
 
     def keeps_extra_pod(self, replicas: int, *, extra: int = 1) -> bool:
         """Return whether `extra` more pods would make it add a replica for good.

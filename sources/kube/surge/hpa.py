@@ -1,7 +1,7 @@
 """Read HorizontalPodAutoscalers, which count a surge's extra pod, and may scale by a pod's request."""
 
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, Final
 
 from policies.values.resources import parse_quantity
 from policies.values.surges import Autoscaler
@@ -10,6 +10,7 @@ from sources.kube.api import KubeApi
 from sources.kube.decode.fields import decode_checked
 
 _Raw = Mapping[str, Any]
+_SHARE: Final = "averageUtilization"
 
 
 def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], Autoscaler]:
@@ -20,8 +21,9 @@ def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], A
 
 def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
     spec = raw["spec"]
-    targets = _of("memory", spec.get("metrics") or ())
-    cpu_targets = (metric["target"] for metric in _of("cpu", spec.get("metrics") or ()).values())
+    metrics = {name: _of(name, spec.get("metrics") or ()) for name in ("cpu", "memory")}
+    targets = metrics["memory"]
+    by_share = (name for name in metrics for metric in metrics[name].values() if _SHARE in metric["target"])
     measured = _of("memory", (raw.get("status") or {}).get("currentMetrics") or ())
     ratios = (_ratio(measured.get(key, {}).get("current") or {}, metric["target"]) for key, metric in targets.items())
     scales_up = ((spec.get("behavior") or {}).get("scaleUp") or {}).get("selectPolicy") != "Disabled"
@@ -29,7 +31,7 @@ def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
         name=raw["metadata"]["name"],
         max_replicas=int(spec["maxReplicas"]) if scales_up else 0,
         memory_ratio=max(ratios, default=0.0),
-        by_cpu_request=any("averageUtilization" in target for target in cpu_targets),
+        by_request=frozenset(by_share),
     )
     return (spec["scaleTargetRef"]["kind"], spec["scaleTargetRef"]["name"]), autoscaler
 
@@ -42,7 +44,7 @@ def _of(resource: str, metrics: Iterable[_Raw]) -> dict[str, _Raw]:
 
 def _ratio(current: _Raw, target: _Raw) -> float:
     """Return use as a share of its target. Use that is not reported is taken to be at the target."""
-    key = "averageValue" if target.get("averageValue") else "averageUtilization"
+    key = "averageValue" if target.get("averageValue") else _SHARE
     if current.get(key) is None:
         return 1.0
     return float(parse_quantity(str(current[key])) / parse_quantity(str(target[key])))

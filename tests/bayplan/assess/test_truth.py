@@ -1,12 +1,16 @@
 """`assess` claims only what its input shows, and knows what platforms do by themselves."""
 
 import json
+from contextlib import closing
 
 import numpy as np
 import pytest
 
 from bayplan.cluster.policy_choice import default_choice
 from bayplan.fewer_nodes.search import peak_standings
+from bayplan.objectives.autoscalers import hpa_finder
+from simulator.cluster import SimulatedCluster
+from simulator.kube.encoding import manifest
 from sources.signals.past_use import NodeUse
 from tests.bayplan.assess.drawn_clusters import EKS, HOST, App, Site
 from tests.bayplan.assess.objects import TAINTED
@@ -152,7 +156,30 @@ def test_the_cause_of_overload_is_told_what_to_request(assess, cpu, others, advi
     rows = assess(objects, "-ojson")["workloads"]
 
     assert [one["change"].partition(". ")[0] for one in rows] == [f"It {advice}", "", ""]
-    assert f"\ndefault/hog {advice}\n" in assess(objects)
+    unknown_hpa = ". If an HPA scales it by CPU utilisation, lower its target in proportion, or it will remove replicas"
+    assert f"\ndefault/hog {advice}{unknown_hpa if cpu else ''}\n" in assess(objects)
+
+
+@pytest.mark.parametrize(
+    ("resource", "target", "is_named"),
+    [("cpu", "averageUtilization", True), ("cpu", "averageValue", False), ("memory", "averageUtilization", False)],
+)
+def test_a_higher_request_names_the_hpa_that_scales_by_it(assess, monkeypatch, resource, target, is_named):
+    metric = {"type": "Resource", "resource": {"name": resource, "target": {target: 70}}}
+    spec = {"scaleTargetRef": {"kind": "Deployment", "name": "hog"}, "maxReplicas": 9, "metrics": [metric]}
+    with closing(SimulatedCluster()) as live:
+        live.server.put(manifest("horizontalpodautoscalers", namespace="default", name="pace") | {"spec": spec})
+        monkeypatch.setattr("bayplan.assess.requests.hpa_finder", lambda _, name: hpa_finder(live.server, name))
+
+        (row,) = assess(Site(TWO, [App("hog", ["n1"], cpu=500, uses=3800)], measured=True).objects(), "-ojson")[
+            "workloads"
+        ]
+
+        assert hpa_finder(live.server, "memory")("default/hog", "Deployment") == (
+            "pace" if resource == "memory" else ""
+        )
+    assert "request `cpu: " in row["change"]
+    assert ("HPA" in row["change"], "The HPA pace scales it by CPU" in row["change"]) == (is_named, is_named)
 
 
 def test_several_causes_of_overload_share_a_headline(assess):
