@@ -14,10 +14,14 @@ _LONGEST_GAP: Final = 120.0  # seconds between samples; metrics-server may have 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RecentCpu:
-    """The most cores that a pod has used within `IDLE_FOR`. `is_complete` is False if samples are missing."""
+    """The most cores that a pod has used within `IDLE_FOR`. `is_complete` is False if samples are missing.
+
+    With `is_assumed`, one reading stands for all that time.
+    """
 
     peak: float
     is_complete: bool = True
+    is_assumed: bool = False
 
 
 def summarise_cpu(cores_by_time: Mapping[float, float], *, now: float) -> RecentCpu | None:
@@ -32,4 +36,4 @@ def summarise_cpu(cores_by_time: Mapping[float, float], *, now: float) -> Recent
 
 def assume_steady(use: Mapping[str, Mapping[str, float]]) -> dict[str, RecentCpu]:
     """Let one reading, by resource and pod UID, stand for the last minutes. Nothing may act on the result."""
-    return {uid: RecentCpu(peak=cores) for uid, cores in use.get(CPU, {}).items()}
+    return {uid: RecentCpu(peak=cores, is_assumed=True) for uid, cores in use.get(CPU, {}).items()}

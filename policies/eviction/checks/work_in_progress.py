@@ -123,7 +123,10 @@ def can_be_seen_idle(pod: Pod, context: EvictionContext) -> bool:
 def _describe_activity(pod: Pod, recent: RecentCpu | None, *, on_device: bool) -> str | None:
     span = format_duration(IDLE_FOR)
     if recent is not None and is_busy(pod, recent):
-        return f"it used up to {recent.peak:.2f} cores in the last {span} (idle is below {_busy_from(pod):.2f})"
+        cores = f"{recent.peak:.2f} cores"
+        is_watched = recent.is_complete and not recent.is_assumed
+        used = f"it used up to {cores} in the last {span}" if is_watched else f"it was measured at {cores}"
+        return f"{used} (idle is below {_busy_from(pod):.2f})"
     if on_device:
         return "the usage of its device is not measured"
     return None if is_idle(pod, recent) else f"no measurement shows that it has been idle for {span}"

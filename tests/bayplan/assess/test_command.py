@@ -79,6 +79,7 @@ def test_only_the_busy_replica_of_a_worker_stays(assess):
 
     (hold,) = found["mobility"]["holds"]
     assert (hold["rail"], hold["pods"], hold["example"]) == ("work-in-progress", 1, "default/worker-0")
+    assert "it was measured at 1.50 cores (idle" in found["workloads"][0]["why"]
 
 
 def test_from_pods_alone_it_says_who_may_move_and_what_it_lacks(assess):

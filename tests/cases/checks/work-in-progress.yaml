@@ -62,6 +62,8 @@
 - {<<: *unserved, name: although its name says that it serves, pod: {workSign: answers-requests, requests: {cpu: 1000}}}
 - {<<: *unserved, name: also on a tainted node, candidate: {rule: nodeTaints}}
 - {<<: *unserved, name: one that is idle, recent: {peak: 0.01}, refused: null}
+- {<<: *unserved, name: a single reading, recent: {peak: 3.8, isAssumed: true}, refused: it was measured at 3.80 cores (idle}
+- {<<: *unserved, name: too few readings, recent: {peak: 3.8, isComplete: false}, refused: it was measured at 3.80 cores (idle}
 - {<<: *unserved, name: one with a GPU, pod: *gpu, recent: {peak: 0.0}, refused: the usage of its device is not measured}
 - {<<: *unserved, name: a Service selects it, services: &served [{name: web}], refused: null}
 - &scraped {<<: *unserved, name: its Service has only metrics, services: [{name: m, only_metrics: true}], refused: only metrics}
