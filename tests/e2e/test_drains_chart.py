@@ -64,6 +64,23 @@ def test_without_an_extender_the_alert_on_scraping_watches_the_webhook():
     assert gone["expr"] == "absent(bayplan_webhook_ready)"
 
 
+@pytest.mark.parametrize(
+    ("layout", "drains", "remembered"),
+    [
+        ("webhook", True, ["bayplan_webhook_ready"]),
+        ("webhook", False, ['bayplan_webhook_ready{container="steering"}']),
+        ("base", True, ["bayplan_webhook_ready"]),
+        ("base", False, []),
+    ],
+)
+def test_no_alert_misses_a_webhook_that_is_turned_off(layout, drains, remembered):
+    found = render(layout=layout, drains={"enabled": drains}, monitoring={"prometheusRule": ON})
+
+    rules = found["PrometheusRule", NAMESPACE, "bayplan"]["spec"]["groups"][0]["rules"]
+    alerts = [rule["expr"] for rule in rules if rule["alert"] == "BayplanWebhookDown"]
+    assert [alert.partition("last_over_time(")[2].partition("[6h]")[0] for alert in alerts] == remembered
+
+
 def test_webhook_takes_its_own_values_and_no_credentials_for_signals():
     found = render(
         drains=ON | {"hostNetwork": True, "port": 10270, "replicas": 3},

@@ -13,6 +13,17 @@
     {{- if eq .op "replace" }}{{ $_ := set $rule (base .path) .value }}{{ end -}}
   {{- end -}}
 {{- end -}}
+{{- /* The alert remembers each webhook for six hours, so it must not look for one that is turned off. */ -}}
+{{- if not (include "bayplan.drains" .) -}}
+  {{- $group := first $rules.spec.groups -}}
+  {{- range $rule := $group.rules -}}
+    {{- if and (eq $rule.alert "BayplanWebhookDown") (eq $.Values.layout "webhook") -}}
+      {{- $_ := set $rule "expr" ($rule.expr | replace "[6h]" "{container=\"steering\"}[6h]") -}}
+    {{- else if eq $rule.alert "BayplanWebhookDown" -}}
+      {{- $_ := set $group "rules" (without $group.rules $rule) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
 {{- $objects := dict
   "podMonitor" (.Files.Get "files/monitoring/pod-monitor.yaml" | fromYaml)
   "prometheusRule" $rules

@@ -98,7 +98,7 @@ spec:
       expr: >-
         increase(bayplan_descheduler_cycles_total{result="failed"}[15m]) > 0
         or (bayplan_descheduler_cycles_total{result="failed"} > 0 unless bayplan_descheduler_cycles_total{result="failed"} offset 15m)
-    # What to do: Read the webhook's log. This alert also fires for six hours after you turn drains off.
+    # What to do: Read the webhook's log.
     - alert: BayplanWebhookDown
       annotations: {summary: "No replica of the webhook is ready, so drains do not wait for replacements"}
       labels: {severity: warning}
