@@ -13,7 +13,6 @@ from bayplan.gathering.overload import Cause, Overload, Workloads
 from bayplan.objectives.autoscalers import hpa_finder
 from policies.explain.higher_request import advise_on_hpa
 from policies.feasibility.occupancy import Occupancy
-from policies.values.cluster import WorkloadRef
 from policies.values.formatting import format_number, format_quantity, name_some
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
@@ -49,10 +48,11 @@ class RequestAdvice:
                 if cause.requests is not None and cause.use >= max(_FAR_MORE * cause.requests, cause.requests + least):
                     self._causes[cause.workload, overload.resource][overload.node] = cause
 
-    def of(self, ref: WorkloadRef, pods: Sequence[Pod], usage: Mapping[str, Usage]) -> Iterator[str]:
+    def of(self, pods: Sequence[Pod], usage: Mapping[str, Usage]) -> Iterator[str]:
         """Yield the advice for each resource of which a workload's pods should request more."""
+        workload, kind = self._workloads.name_of(str(pods[0])), self._workloads.ref_of(pods[0]).kind
         for resource, used in usage.items():
-            causes = self._causes.get((self._workloads.name_of(str(pods[0])), resource))
+            causes = self._causes.get((workload, resource))
             if not causes or used.peak is None or used.peak <= used.request:
                 continue
             name = "CPU" if resource == CPU else resource
@@ -63,7 +63,7 @@ class RequestAdvice:
             lacks_room = self._knows_room and not self._has_room(pods, resource, amount)
             first = "add room, then " if lacks_room else ""
             yield f"It {fact} and overloads {name_some(sorted(causes))}: {first}request `{resource}: {written}` per pod"
-            if times and (hpa := self._find_hpa[resource](f"{ref.namespace}/{ref.name}", ref.kind)) != "":
+            if times and (hpa := self._find_hpa[resource](workload, kind)) != "":
                 yield advise_on_hpa(hpa, name)
 
     def _has_room(self, pods: Sequence[Pod], resource: str, amount: int) -> bool:

@@ -12,18 +12,18 @@ from bayplan.assess.objectives import ServiceRow
 from bayplan.assess.requests import RequestAdvice
 from bayplan.assess.usage import Usage
 from bayplan.gathering.overload import Workloads
-from bayplan.mobility.hold_reasons import describe_hold, sign_of
+from bayplan.mobility.hold_reasons import describe_hold
 from bayplan.mobility.local_data import loses_data, seems_to_keep_data
 from bayplan.mobility.ways_out import OVERRIDABLE, find_dead_end
 from policies.consolidation.immovable import goes_with_node
 from policies.drains.preview import Outcome
 from policies.eviction.checks.cluster import READABLE
-from policies.eviction.checks.no_probe import waits_instead_of_probe
+from policies.eviction.checks.no_probe import find_sign, waits_instead_of_probe
 from policies.eviction.checks.pod import BARE
 from policies.eviction.checks.stateful import is_single, written_volumes
 from policies.eviction.checks.storage import kept_volumes
 from policies.eviction.checks.surge import find_obstacle
-from policies.eviction.checks.workers import has_service
+from policies.eviction.checks.workers import why_no_service
 from policies.eviction.checks.workload import READY_FLOOR
 from policies.eviction.context import EvictionContext
 from policies.eviction.remedies import LIFTED_BY_OPT_IN
@@ -136,7 +136,7 @@ class WorkloadTable:
         review = next(_signs_of_state(pods[0], ref, self._context), "")
         loses = bool(review or worst) and loses_data(pods[0], self._context)
         usage = {name: Usage.of(pods, name, values) for name, values in samples.items()}
-        requests = ". ".join(self._requests.of(ref, pods, usage))
+        requests = ". ".join(self._requests.of(pods, usage))
         helped = not loses and all(pod.needs_node or pod.with_drains.outcome is Outcome.SURGES for pod in drained)
         change = movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst) if helped else "")
         if needs_naming := bool(drained) and not loses and all(pod.needs_naming for pod in drained):
@@ -220,7 +220,8 @@ class WorkloadTable:
         if refusal.check == READY_FLOOR:
             why = describe_hold(refusal, pod, self._context)[0]
             obstacle = refusal.no_surge
-            if obstacle and obstacle.kind is ObstacleKind.NO_PROBE and sign_of(pod, self._context):
+            workload = self._context.workload(typical_candidate(pod, self._context))
+            if obstacle and obstacle.kind is ObstacleKind.NO_PROBE and find_sign(pod, workload, self._context):
                 return obstacle.message
             why += f": {obstacle.message}" if obstacle and obstacle.kind is not ObstacleKind.NO_PROBE else ""
         return why.removeprefix(f"{pod}: ")
@@ -284,7 +285,7 @@ def _explain_drain(pod: DrainedPod) -> str:
 
 def _describe_loss(pod: Pod, context: EvictionContext) -> str:
     workload = context.workload(typical_candidate(pod, context))
-    may_serve = context.cluster.services is None or has_service(pod, context.cluster)
+    may_serve = context.cluster.services is None or not why_no_service(pod, context.cluster)
     if may_serve and waits_instead_of_probe(pod, workload, context):
         return "requests sent before the new pod listens (no readiness probe)"
     return ""

@@ -31,8 +31,7 @@ def describe_opt_ins(pods: Sequence[Pod], cluster: Cluster) -> Iterator[str]:
         candidate = typical_candidate(pod, context)
         yield from (f"by default, it stays: {why.removeprefix(f'{pod}: ')}" for why in _why_kept(candidate, context))
         if SERVICES not in cluster.unreadable and check_work_in_progress(candidate, context):
-            sign = find_work_sign(pod, context)
-            why = f"{sign} suggests work in progress" if sign else why_no_server(pod, cluster)
+            why = find_work_sign(pod, context) or why_no_server(pod, cluster)
             advice = f"to move it anyway, annotate it {name_opt_ins(candidate, context)}"
             yield f"by default, it stays while it is busy: {why}; {advice}"
 

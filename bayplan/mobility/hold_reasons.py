@@ -29,12 +29,13 @@ _UNMOVED: Final = {
 }
 FEW_REPLICAS: Final = "few replicas that cannot surge"
 _ALONE: Final = "running alone by design", None
-_WRITER: Final = "one replica with a writable volume", f'if two copies may share it, annotate with {SURGE}: "true"'
+WRITER: Final = "one replica with a writable volume", f'if two copies may share it, annotate with {SURGE}: "true"'
 _NO_PROBE: Final = "few replicas and no readiness probe", "add one, or set eviction.surge.withoutProbe: true"
 _SECOND_COPY: Final = f'annotate those that may run twice with {SURGE}: "true"'
 SINGLE_WORKER: Final = "being single workers", _SECOND_COPY
 _NO_PROBE_WITH_STATE: Final = "no readiness probe and a sign of state", f"add a probe, or {_SECOND_COPY}"
 _VOLUMES: Final = "local volumes", f"if the content may be lost, name the volumes in the annotation {SAFE_VOLUMES}"
+_HOST_PATHS: Final = "host paths", None
 _PROTECTS: Final = {
     ROLLOUT: "a controller whose state is not known",
     REVISION: "a revision that a restart might change",
@@ -49,10 +50,11 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return _UNMOVED[refusal]
     if check == READY_FLOOR:
         return _describe_few_replicas(refusal.no_surge, pod, context)
-    if check == LOCAL_STORAGE and (pod.data_store or _keeps_host_path(pod, context)):
-        return "a data store's local volumes" if pod.data_store else "host paths", None
+    if check == LOCAL_STORAGE and pod.data_store:
+        return "a data store's local volumes", None
     if check == LOCAL_STORAGE:  # a path in the policy would apply to all pods
-        return _VOLUMES
+        has_host_path = any(volume.host_path for volume in pod.node_volumes)
+        return _HOST_PATHS if has_host_path and not context.policy.eviction.evict_pods_with_host_paths else _VOLUMES
     if check == SCOPE and context.scope.only_scheduler_differs(pod):
         return _describe_unsteered(pod, context)
     if check == JOB and context.policy.plan.wait_for_jobs:
@@ -69,12 +71,6 @@ def _has_few_replicas(pod: Pod, context: EvictionContext) -> bool:
     return workload is not None and (workload.wanted or 0) <= context.policy.eviction.min_ready_replicas
 
 
-def sign_of(pod: Pod, context: EvictionContext) -> str | None:
-    """Describe a pod's sign of state, if the policy judges it by them."""
-    ref = context.cluster.workload_of.get(pod.uid)
-    return find_sign(pod, context.cluster.workloads.get(ref) if ref else None, context)
-
-
 def must_share_volume(obstacle: SurgeObstacle | None, pod: Pod, workload: Workload, context: EvictionContext) -> bool:
     """Return whether the way to a surge is to let two copies write to one volume."""
     writer = find_second_writer(pod, workload, context.cluster)
@@ -83,7 +79,7 @@ def must_share_volume(obstacle: SurgeObstacle | None, pod: Pod, workload: Worklo
     # These are reported first, but a probe alone would free nothing, and the annotation allows a second writer too.
     if obstacle.kind is ObstacleKind.NO_PROBE or is_single_worker(typical_candidate(pod, context), context):
         return not any(pod_objections(pod, context))
-    return obstacle == writer
+    return obstacle.message == writer
 
 
 def _describe_job(pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
@@ -97,12 +93,6 @@ def _describe_job(pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
     if why_job_stays(pod, context):
         return "annotated Jobs that cannot move yet", "ask bayplan explain what to change"
     return "Jobs that move only for a waiting pod", None
-
-
-def _keeps_host_path(pod: Pod, context: EvictionContext) -> bool:
-    return not context.policy.eviction.evict_pods_with_host_paths and any(
-        volume.host_path for volume in pod.node_volumes
-    )
 
 
 def _describe_unsteered(pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
@@ -122,11 +112,11 @@ def _describe_few_replicas(
     if workload is None:
         return FEW_REPLICAS, None
     if runs_alone(pod, workload, cluster):
-        return _WRITER if must_share_volume(obstacle, pod, workload, context) else _ALONE
+        return WRITER if must_share_volume(obstacle, pod, workload, context) else _ALONE
     if is_single_worker(typical_candidate(pod, context), context):
         return SINGLE_WORKER
     if obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE:
-        return _NO_PROBE_WITH_STATE if sign_of(pod, context) else _NO_PROBE
+        return _NO_PROBE_WITH_STATE if find_sign(pod, workload, context) else _NO_PROBE
     if is_single(workload) or is_stateful(pod) or pod.data_store or pod.claims or pod.disks:
         return FEW_REPLICAS, None
     return FEW_REPLICAS, f"run {context.policy.eviction.min_ready_replicas + 1} or more replicas"

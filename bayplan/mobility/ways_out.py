@@ -6,9 +6,10 @@ A change that lifts only one of several refusals frees nothing, so it is never a
 import shlex
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import filterfalse
 from typing import Final
 
-from bayplan.mobility.hold_reasons import FEW_REPLICAS, SINGLE_WORKER, describe_hold, must_share_volume
+from bayplan.mobility.hold_reasons import FEW_REPLICAS, SINGLE_WORKER, WRITER, describe_hold, must_share_volume
 from bayplan.mobility.local_data import seems_to_keep_data
 from policies.consolidation.last_pods import release_volumes
 from policies.eviction.checks.evicts_first import EVICTS_FIRST
@@ -38,7 +39,6 @@ from policies.values.surges import SURGE
 # The messages of these safety checks name an annotation that overrides them.
 OVERRIDABLE: Final = LIFTED_BY_OPT_IN | {LOCAL_STORAGE}
 _ENABLE_SURGE: Final = "set eviction.surge.enabled: true"
-_SHARE_VOLUME: Final = f'if two copies may share it, annotate with {SURGE}: "true"'
 _OPT_IN: Final = f'annotate those that may restart with {MOVE_FOR_LOAD}: "true"'
 _OR_NAMESPACE: Final = f'annotate those that may be interrupted, or their namespace, with {MOVE_FOR_LOAD}: "true"'
 
@@ -87,9 +87,7 @@ def find_way_out(pod: Pod, refusals: Sequence[Refusal], context: EvictionContext
     """Return the steps that lift all lasting refusals of a pod."""
     steps: list[_Step] = []
     changed = pod
-    for refusal in refusals:
-        if _is_about_downtime(refusal):
-            continue
+    for refusal in filterfalse(_is_about_downtime, refusals):
         step = _lift(refusal, pod, context, checks={refusal.check for refusal in refusals})
         steps.append(step)
         if step.for_group is None:
@@ -115,9 +113,7 @@ def or_by_namespace(way_out: WayOut, namespace: str) -> WayOut:
 
 def find_dead_end(pod: Pod, context: EvictionContext) -> Refusal | None:
     """Return a refusal that nothing lifts, and that remains once the pod has given up its volumes and opted in."""
-    volumes = ",".join(volume.name for volume in pod.node_volumes)
-    overridden = replace(pod, annotations={**pod.annotations, SAFE_VOLUMES: volumes}) if volumes else pod
-    overridden = opted_in(overridden)
+    overridden = opted_in(_with_released_volumes(pod, host_paths=True))
     steps = find_way_out(overridden, [*lasting_refusals(overridden, context)], context).steps
     return steps[-1].refusal if steps and steps[-1].for_group is None else None
 
@@ -152,9 +148,9 @@ def _opt_in_change(pod: Pod, context: EvictionContext, checks: Container[str] = 
     return command and f"{condition_to_move(pod, checks, context)}, run `{command}`"
 
 
-def _with_released_volumes(pod: Pod) -> Pod:
-    empty_dirs = ",".join(volume.name for volume in pod.node_volumes if not volume.host_path)
-    return replace(pod, annotations={**pod.annotations, SAFE_VOLUMES: empty_dirs}) if empty_dirs else pod
+def _with_released_volumes(pod: Pod, *, host_paths: bool = False) -> Pod:
+    names = ",".join(volume.name for volume in pod.node_volumes if host_paths or not volume.host_path)
+    return replace(pod, annotations={**pod.annotations, SAFE_VOLUMES: names}) if names else pod
 
 
 def _downtime_refusals(pod: Pod, context: EvictionContext) -> list[Refusal]:
@@ -215,7 +211,7 @@ def _changes_to_surge(pod: Pod, context: EvictionContext) -> Iterator[tuple[str,
         yield _OPT_IN, change, pod, context
     if must_share_volume(find_obstacle(typical_candidate(pod, context), context), pod, workload, context):
         pod = opted_in(pod, SURGE)
-        yield _SHARE_VOLUME, _SHARE_VOLUME, pod, context
+        yield WRITER[1], WRITER[1], pod, context
     if is_single_worker(typical_candidate(pod, context), context):
         change = f"{IF_TWO_MAY_RUN}, run `{opt_in_command(pod, context.cluster, SURGE)}`"
         pod = opted_in(pod, SURGE)

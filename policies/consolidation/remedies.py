@@ -2,7 +2,6 @@
 
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import replace
-from functools import partial
 from typing import Final
 
 from policies.consolidation.daemons import TOLERATE, pin_by_pdb
@@ -20,7 +19,6 @@ from policies.eviction.remedies import (
     condition_to_move,
     opt_in_command,
     opted_in,
-    steps_to_surge,
     with_surge,
 )
 from policies.values.consolidation import Pin, Remedy
@@ -120,16 +118,17 @@ class Remedies:
         if (ref := context.cluster.workload_of.get(pod.uid)) is None:
             return [None]
         lines: list[str | None] = []
-        surging = pod
-        if is_single_worker(as_candidate(pod), with_surge(context, enabled=True)):
+        surging, enabled = pod, with_surge(context, enabled=True)
+        if is_single_worker(as_candidate(pod), enabled):
             lines.append(f"{opt_in_command(pod, context.cluster, SURGE)}  # {IF_TWO_MAY_RUN}")
             surging = opted_in(pod, SURGE)
             if _has_no_downtime(surging, context):
                 return lines
-        enable = "set eviction.surge.enabled to true"
-        probe = f"give {ref} a readiness probe"
-        if steps := steps_to_surge(context, partial(_has_no_downtime, surging), enable=enable, probe=probe):
-            return [*lines, *steps]
+        lines += [] if context.policy.eviction.surge.enabled else ["set eviction.surge.enabled to true"]
+        if _has_no_downtime(surging, enabled):
+            return lines
+        if _has_no_downtime(surging, with_surge(enabled, without_probe=True)):
+            return [*lines, f"give {ref} a readiness probe"]
         return [self._opt_in(pod, ()) if _has_no_downtime(opted_in(pod), context) else None]
 
 

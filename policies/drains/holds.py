@@ -22,6 +22,7 @@ from policies.drains.new_nodes import why_no_node_comes
 from policies.drains.notices import is_draining
 from policies.eviction.checks.failed_starts import why_broken
 from policies.eviction.checks.two_copies import why_budget_is_short
+from policies.eviction.checks.workers import has_probe
 from policies.eviction.context import EvictionContext
 from policies.eviction.slow_starts import is_on_its_way, last_start, wait_for_new_pod
 from policies.surge.rollback_reasons import UNSCHEDULABLE_FOR
@@ -144,11 +145,10 @@ def steady_after(hold: EvictionHold | None, pod: Pod, context: EvictionContext) 
         return 0.0  # the pod goes anyway, if its caller still asks
     ref = context.cluster.workload_of.get(pod.uid)
     workload = context.cluster.workloads.get(ref) if ref else None
-    template = context.cluster.templates.get(pod.owner.uid) if pod.owner else None
     available_after = workload.strategy.min_ready_seconds if workload and workload.strategy else 0.0
     # An autoscaler that counts the old pod adds replicas until it is gone.
     hurried = hold is not None and (hold.release_by or 0 < hold.replicas < ((workload and workload.wanted) or 0))
-    if hurried or (template is not None and template.probed and not template.may_serve_unprobed):
+    if hurried or has_probe(pod, context.cluster, everywhere=True):
         return available_after
     return max(available_after, context.policy.eviction.ready_for)
 

@@ -1,7 +1,7 @@
 """The changes that let a pod move, as far as they are the same for single moves and for consolidation."""
 
 import shlex
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Container, Iterable
 from dataclasses import replace
 from typing import Final
 
@@ -38,7 +38,6 @@ def opt_in_command(pod: Pod, cluster: Cluster, annotation: str = MOVE_FOR_LOAD) 
 
 
 def opted_in(pod: Pod, annotation: str = MOVE_FOR_LOAD) -> Pod:
-    """Return a pod as it will be once it has opted in."""
     return replace(pod, annotations={annotation: "true", **pod.annotations})
 
 
@@ -57,16 +56,6 @@ def condition_to_move(pod: Pod, checks: Container[str], context: EvictionContext
     elif may_be_worker(pod, context.cluster, context.policy):
         conditions.insert(0, "its work may be interrupted")
     return f"if {' and '.join(conditions) or 'it may restart'}"
-
-
-def steps_to_surge(
-    context: EvictionContext, would_surge: Callable[[EvictionContext], bool], *, enable: str, probe: str
-) -> list[str]:
-    """Return those of the two steps that a pod needs in order to surge, or none if they do not suffice."""
-    steps = [] if context.policy.eviction.surge.enabled else [enable]
-    if would_surge(with_surge(context, enabled=True) if steps else context):
-        return steps
-    return [*steps, probe] if would_surge(with_surge(context, enabled=True, without_probe=True)) else []
 
 
 def with_surge(context: EvictionContext, **settings: bool) -> EvictionContext:

@@ -11,6 +11,7 @@ from typing import Final
 
 from policies.eviction.checks.history import is_in_flight
 from policies.eviction.checks.max_in_flight import is_paced
+from policies.eviction.checks.workers import has_probe
 from policies.eviction.context import EvictionContext
 from policies.feasibility.node_filters import tolerated
 from policies.model.eviction import DEFAULT_READY_FOR
@@ -29,7 +30,7 @@ def can_spare_early(candidate: Candidate, context: EvictionContext) -> bool:
     if not SHORT_WAIT < eviction.ready_for <= DEFAULT_READY_FOR:
         return False
     new = context.cluster.pods.get(candidate.replacement or "")
-    if new is None or not _is_healthy(new) or not _is_probed(new, context):
+    if new is None or not _is_healthy(new) or not has_probe(new, context.cluster, everywhere=True):
         return False
     if _moves_in_waves(candidate, context):
         return False
@@ -63,17 +64,10 @@ def _is_healthy(pod: Pod) -> bool:
     return pod.ready and not pod.terminating and pod.health is None
 
 
-def _is_probed(pod: Pod, context: EvictionContext) -> bool:
-    template = context.cluster.templates.get(pod.owner.uid) if pod.owner else None
-    return template is not None and template.probed and not template.may_serve_unprobed
-
-
 def _moves_in_waves(candidate: Candidate, context: EvictionContext) -> bool:
     """Return whether a rule's next surges could join this one. They cannot once the old pod has gone."""
     workload = context.workload(candidate)
-    if workload is None or workload.strategy is None:
-        return False
-    return workload.strategy.max_surge > 1 and is_paced(candidate, context)
+    return bool(workload and workload.strategy and workload.strategy.max_surge > 1) and is_paced(candidate, context)
 
 
 def _keeps_serving(pod: Pod, context: EvictionContext) -> bool:
@@ -83,9 +77,8 @@ def _keeps_serving(pod: Pod, context: EvictionContext) -> bool:
     node = context.cluster.nodes.get(pod.node or "")
     if node is None or node.name in context.view.unusable:
         return False
-    if not tolerated(node.taints, pod.constraints.tolerations):  # such as the taint of a spot notice
-        return False
-    return context.now - pod.ready_since >= context.policy.eviction.ready_for
+    is_steady = context.now - pod.ready_since >= context.policy.eviction.ready_for
+    return is_steady and tolerated(node.taints, pod.constraints.tolerations)  # a spot notice is a taint
 
 
 def _overlaps(other: EvictionRecord, began: float, context: EvictionContext) -> bool:

@@ -14,14 +14,11 @@ _LONGEST_GAP: Final = 120.0  # seconds between samples; metrics-server may have 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RecentCpu:
-    """The most cores that a pod has used within `IDLE_FOR`. `is_complete` is False if samples are missing.
-
-    With `is_assumed`, one reading stands for all that time.
-    """
+    """The most cores that a pod has used within `IDLE_FOR`. `is_complete` is False if samples are missing."""
 
     peak: float
     is_complete: bool = True
-    is_assumed: bool = False
+    is_assumed: bool = False  # one reading stands for all that time
 
 
 def summarise_cpu(cores_by_time: Mapping[float, float], *, now: float) -> RecentCpu | None:

@@ -12,7 +12,7 @@ from typing import Final
 from policies.values.data_stores import DATA_STORES
 
 SOME_STATE: Final = "stateful"
-"""Stands in for a sign that masking or a replay cannot carry over."""
+"""Stands in for a port, which a replay cannot carry over."""
 UNSAVED: Final = "unsaved"
 """Stands in, in a replay, for the images and ports that an older snapshot lacks."""
 CLIENT_SIDECARS: Final = frozenset(

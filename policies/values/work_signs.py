@@ -105,8 +105,7 @@ def find_work_word(programs: Sequence[Program], *, workload: str, component: str
         if word != "agent" or (position == 0 and not _is_other_agent(program)):
             words.append(word)
     words.append(_word_in_name(component, has_port=has_port))
-    read_name = _worker_in_name if is_server else _word_in_name
-    words.append(read_name(workload, has_port=has_port))
+    words.append(_word_in_name(workload, has_port=has_port, is_server=is_server))
     if found := [word for word in words if word]:
         return min(found, key=lambda word: word in WORDS_WITHOUT_PROBE)  # the first that counts in any case
     return WEB_SERVER if is_server or any(map(_is_web_program, own_programs)) else ""
@@ -126,8 +125,7 @@ def _word_in_program(program: Program, *, has_port: bool, is_server: bool) -> st
     # All parts of an application often share one image, so it says nothing about a server that has a port.
     if not (is_server and has_port):
         names += [_repository_of(program.image).rpartition("/")[2], *map(_program_name, tokens[:1])]
-    read_name = _worker_in_name if is_server else _word_in_name
-    return next(filter(None, (read_name(name, has_port=has_port) for name in names)), "")
+    return next(filter(None, (_word_in_name(name, has_port=has_port, is_server=is_server) for name in names)), "")
 
 
 def _tokens_of(command: Iterable[str]) -> list[str]:
@@ -144,13 +142,12 @@ def _word_in_arguments(tokens: Sequence[str]) -> str:
     """Find the word that ends a subcommand or a script's name, as in `rq worker` or `node dist/order-consumer.js`."""
     if not _WORKER_COMMANDS.isdisjoint(tokens):
         return "worker"
-    last_words = (word for token in tokens for word in _words_of(_program_name(token))[-1:])
-    last_words = (_ending_of(word) for word in last_words)
+    last_words = (_ending_of(word) for token in tokens for word in _words_of(_program_name(token))[-1:])
     return next((word for word in last_words if word in {"worker", "consumer"}), "")
 
 
-def _word_in_name(name: str, *, has_port: bool) -> str:
-    if _names_server(name):
+def _word_in_name(name: str, *, has_port: bool, is_server: bool = False) -> str:
+    if is_server or _names_server(name):
         return _worker_in_name(name, has_port=has_port)
     words = _words_of(name)
     singulars = _base_words_of(name)
@@ -193,9 +190,8 @@ def _base_of(word: str) -> str:
 
 
 def _ending_of(word: str) -> str:
-    if word in _NOT_WORKERS:
-        return word
-    return next((ending for ending in _WORD_ENDINGS if word.endswith(ending)), word)
+    endings = () if word in _NOT_WORKERS else _WORD_ENDINGS
+    return next(filter(word.endswith, endings), word)
 
 
 def _is_other_agent(program: Program) -> bool:

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from policies.eviction.checks.workers import has_service
+from policies.eviction.checks.workers import why_no_service
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
 from policies.values.gateways import GATEWAYS
@@ -136,7 +136,7 @@ def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
 def _assumed_services(cluster: Cluster) -> Iterator[Service]:
     """Yield a Service for each controller whose pods are taken to have one, in a recording that has no Services."""
     for owner, pod in {pod.owner: pod for pod in cluster.pods.values()}.items():
-        if owner is not None and has_service(pod, cluster):
+        if owner is not None and not why_no_service(pod, cluster):
             labels = cluster.templates[owner.uid].labels.items()
             selector = tuple(sorted(label for label in labels if label[0] not in HASH_LABELS))
             yield Service(namespace=pod.namespace, name=owner.name, selector=selector)

@@ -85,19 +85,15 @@ def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
 
 def _needed(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[str, Scope]]:
-    for kind in _ALWAYS_NEEDED:
-        yield kind, Scope.CLUSTER
+    yield from ((kind, Scope.CLUSTER) for kind in _ALWAYS_NEEDED)
     if context.policy.eviction.only_safe_moves and (candidate.pod.ready or candidate.action is Action.MOVE):
         yield cluster.SERVICES, Scope.CLUSTER
-    owner = candidate.pod.owner
-    if owner:
-        for kind in _CONTROLLERS.get(owner.kind, ()):
-            yield kind, Scope.POD
+    if owner := candidate.pod.owner:
+        yield from ((kind, Scope.POD) for kind in _CONTROLLERS.get(owner.kind, ()))
     if (above := traits_of(context.ref(candidate))).surges:  # it may bear a veto
         yield above.resource, Scope.POD
     if candidate.pod.claims:
-        for kind in _VOLUMES:
-            yield kind, Scope.POD
+        yield from ((kind, Scope.POD) for kind in _VOLUMES)
     if candidate.pod.claims or candidate.pod.disks:
         yield from ((kind, Scope.POD) for kind in _ATTACHING)
 

@@ -8,7 +8,7 @@ from typing import Final
 from policies.eviction.checks.max_in_flight import lacks_probe
 from policies.eviction.checks.stateful import is_single
 from policies.eviction.checks.work_in_progress import find_work_sign
-from policies.eviction.checks.workers import describe_no_service, has_service
+from policies.eviction.checks.workers import why_no_service
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Workload
 from policies.values.pods import Pod
@@ -43,7 +43,4 @@ def find_sign(pod: Pod, workload: Workload | None, context: EvictionContext) -> 
         return None
     if pod.state_sign is None:
         return "its images and ports were not saved"
-    if not has_service(pod, context.cluster):
-        return describe_no_service(context.cluster)
-    work_sign = find_work_sign(pod, context)
-    return describe_sign(pod.state_sign) or (work_sign and f"{work_sign} suggests work in progress")
+    return why_no_service(pod, context.cluster) or describe_sign(pod.state_sign) or find_work_sign(pod, context)

@@ -2,13 +2,11 @@
 
 from typing import Final
 
-from policies.eviction.checks.stateful import opts_in
-from policies.eviction.checks.surge import name_opt_ins
+from policies.eviction.checks.surge import require_opt_in
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
-from policies.values.messages import with_advice
-from policies.values.pods import MOVE_FOR_LOAD, Pod
+from policies.values.pods import Pod
 from policies.values.services import selecting
 
 NODE_TRAFFIC: Final = "node-traffic"
@@ -19,13 +17,10 @@ def check_node_traffic(candidate: Candidate, context: EvictionContext) -> Refusa
 
     What to do: If connections may be lost, annotate the workload with `bayplan.dev/move-for-load: "true"`.
     """
-    pod = candidate.pod
-    if not context.policy.eviction.only_safe_moves or (way := _way_through_node(pod, context.cluster)) is None:
+    if (way := _way_through_node(candidate.pod, context.cluster)) is None:
         return None
-    if opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
-        return None
-    advice = f"if connections may be lost, annotate it {name_opt_ins(candidate, context)}"
-    return Refusal(NODE_TRAFFIC, with_advice(f"{pod}: clients reach it through its node, because {way}", advice))
+    why = f"clients reach it through its node, because {way}"
+    return require_opt_in(NODE_TRAFFIC, why, "if connections may be lost,", candidate, context)
 
 
 def _way_through_node(pod: Pod, cluster: Cluster) -> str | None:

@@ -34,6 +34,7 @@ from policies.eviction.checks import (
 )
 from policies.eviction.checks.checkpoints import moves_as_job
 from policies.eviction.checks.surge_history import why_constraint_is_at_risk
+from policies.eviction.checks.work_in_progress import never_seen_idle
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.scope import EXCLUDED
@@ -260,7 +261,7 @@ SAFETY_CHECKS: Final[tuple[SafetyCheck, ...]] = (
         work.WORK_IN_PROGRESS,
         work.check_work_in_progress,
         duration=RefusalDuration.OPEN_ENDED,
-        lasts=work.never_seen_idle,
+        lasts=never_seen_idle,
         traits=_ONLY_IF_IT_WORKS,
         protects="being workers (they move only while idle)",
         remedy='annotate those whose work may be interrupted with `bayplan.dev/move-for-load: "true"`',

@@ -5,7 +5,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Cluster, Workload
-from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
+from policies.values.evictions import Candidate, Refusal, Urgency
 from policies.values.pods import MOVE_FOR_LOAD, Phase, Pod
 from policies.values.surges import SURGE
 
@@ -37,24 +37,18 @@ def check_data_store(candidate: Candidate, context: EvictionContext) -> Refusal 
 
 def why_store_runs_alone(pod: Pod, workload: Workload) -> str | None:
     """Return a message if a surge would split the clients of a data store's only replica between two copies."""
-    if (
-        not pod.data_store
-        or not is_single(workload)
-        or any(opts_in(annotation, pod, workload) for annotation in (SURGE, MOVE_FOR_LOAD))
-    ):
+    may_run_twice = opts_in(SURGE, pod, workload) or opts_in(MOVE_FOR_LOAD, pod, workload)
+    if not pod.data_store or not is_single(workload) or may_run_twice:
         return None
     return f'the only replica of {workload.ref} runs {pod.data_store}, and is not annotated {SURGE}: "true"'
 
 
-def find_second_writer(pod: Pod, workload: Workload, cluster: Cluster) -> SurgeObstacle | None:
-    """Return an obstacle if a surge would give a second writer to a volume of a workload that runs only one."""
+def find_second_writer(pod: Pod, workload: Workload, cluster: Cluster) -> str | None:
+    """Return a message if a surge would give a second writer to a volume of a workload that runs only one."""
     if not is_single(workload) or opts_in(SURGE, pod, workload):
         return None
     volume = next(written_volumes(pod, cluster), None)
-    if volume is None:
-        return None
-    message = f'the only replica of {workload.ref} can write to {volume}, and is not annotated {SURGE}: "true"'
-    return SurgeObstacle(ObstacleKind.UNSUITED, message)
+    return volume and f'the only replica of {workload.ref} can write to {volume}, and is not annotated {SURGE}: "true"'
 
 
 def written_volumes(pod: Pod, cluster: Cluster) -> Iterator[str]:

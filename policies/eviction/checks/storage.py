@@ -5,7 +5,7 @@ from typing import Final
 
 from policies.eviction.checks.injected_volumes import injected_empty_dirs
 from policies.eviction.checks.stateful import is_single, opts_in, written_volumes
-from policies.eviction.checks.surge import name_opt_ins
+from policies.eviction.checks.surge import require_opt_in
 from policies.eviction.context import EvictionContext
 from policies.eviction.local_data import nodes_with_data, why_data_is_unknown
 from policies.model.policy import Policy
@@ -212,16 +212,13 @@ def check_local_state(candidate: Candidate, context: EvictionContext) -> Refusal
     What to do: If the files in its containers may be lost, annotate it with `bayplan.dev/move-for-load: "true"`.
     """
     pod = candidate.pod
-    if not context.policy.eviction.only_safe_moves or pod.data_store or pod.state_sign in {UNSAVED, *RUNS_ONCE}:
-        return None  # other checks judge these
-    sign = describe_sign(pod.state_sign or "")
-    workload = context.workload(candidate)
-    if sign is None or workload is None or not is_single(workload) or opts_in(MOVE_FOR_LOAD, pod, workload):
+    sign = describe_sign(pod.state_sign) if pod.state_sign and pod.state_sign not in {UNSAVED, *RUNS_ONCE} else None
+    if sign is None or (workload := context.workload(candidate)) is None or not is_single(workload):
         return None
-    if any(written_volumes(pod, context.cluster)):  # then it needs an opt-in anyway
+    if pod.data_store or any(written_volumes(pod, context.cluster)):  # other checks demand an opt-in for these
         return None
-    advice = f"if its files may be lost, annotate it {name_opt_ins(candidate, context)}"
-    return Refusal(LOCAL_STATE, with_advice(f"{pod}: it is the only replica, and {sign}", advice))
+    why = f"it is the only replica, and {sign}"
+    return require_opt_in(LOCAL_STATE, why, "if its files may be lost,", candidate, context)
 
 
 IDLE_DATA: Final = "idle-data"

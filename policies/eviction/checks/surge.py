@@ -7,14 +7,14 @@ cannot surge is evicted in the ordinary way only if the checks allow that; see `
 from collections.abc import Mapping
 from typing import Final
 
-from policies.eviction.checks.stateful import find_second_writer, is_single
+from policies.eviction.checks.stateful import find_second_writer, is_single, opts_in
 from policies.eviction.checks.surge_history import why_never_finished
 from policies.eviction.checks.two_copies import Copies, check_copies, detached_labels, why_opted_out
 from policies.eviction.checks.workers import why_worker_runs_alone
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Cluster, Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
-from policies.values.messages import PatchCause, cause_of
+from policies.values.messages import PatchCause, cause_of, with_advice
 from policies.values.pods import MOVE_FOR_LOAD, Pod, is_stateful
 from policies.values.resources import LabelSelector
 from policies.values.surges import SURGE
@@ -42,7 +42,6 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
 
 
 def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
-    """Return the message of `find_obstacle`."""
     obstacle = find_obstacle(candidate, context)
     return None if obstacle is None else obstacle.message
 
@@ -58,6 +57,14 @@ def name_opt_ins(candidate: Candidate, context: EvictionContext) -> str:
     """Name the annotations with which a pod moves although a check asks for an opt-in."""
     second_copy = f' and {SURGE}: "true"' if is_single_worker(candidate, context) else ""
     return f'{MOVE_FOR_LOAD}: "true"{second_copy}'
+
+
+def require_opt_in(check: str, why: str, remedy: str, candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """Refuse under `onlySafeMoves`, unless the pod has opted in. `remedy` begins the advice."""
+    pod = candidate.pod
+    if not context.policy.eviction.only_safe_moves or opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
+        return None
+    return Refusal(check, with_advice(f"{pod}: {why}", f"{remedy} annotate it {name_opt_ins(candidate, context)}"))
 
 
 def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstacle | None:

@@ -23,25 +23,22 @@ _MOST_INTERRUPTIONS: Final = 2  # one rollout in the middle of a surge is chance
 
 def why_leader_only(workload: Workload, view: ClusterIndex) -> str | None:
     """Return a message if a second copy of a single replica is not expected to become Ready."""
-    if standbys := _standbys(workload, view):
-        left = standbys[0].at + _WAITS[len(standbys) - 1] - view.cluster.now
-        if left > 0:
-            return (
-                f"{workload.ref} seems to be Ready only as the leader: a second copy ran but never became Ready; "
-                f"the next attempt is in {format_duration(left)}"
-            )
-    return None
+    if (left := _wait_left(_standbys(workload, view), view)) <= 0:
+        return None
+    why = f"{workload.ref} seems to be Ready only as the leader: a second copy ran but never became Ready"
+    return f"{why}; the next attempt is in {format_duration(left)}"
+
+
+def _wait_left(failures: Sequence[EvictionRecord], view: ClusterIndex) -> float:
+    return failures[0].at + _WAITS[len(failures) - 1] - view.cluster.now if failures else 0.0
 
 
 def why_waited_in_vain(workload: Workload, view: ClusterIndex) -> str | None:
     """Return a message if a slow replacement lately used up its time. Each attempt may hold a GPU for that long."""
     failures = _long_waits(workload, view)
-    if not failures:
+    if (left := _wait_left(failures, view)) <= 0:
         return None
     last = failures[0]
-    left = last.at + _WAITS[len(failures) - 1] - view.cluster.now
-    if left <= 0:
-        return None
     return (
         f"the replacement of {last.pod} was not Ready after {format_duration(_time_taken(last))}; "
         f"the next attempt is in {format_duration(left)}, or after a rollout"

@@ -320,10 +320,6 @@ def _forbidding_strategy(_pod: Pod, workload: Workload, _context: EvictionContex
     return next(strategy_objections(workload, replace(strategy, paused=False) if strategy.paused else strategy), None)
 
 
-def _no_template(pod: Pod, _workload: Workload, context: EvictionContext) -> str | None:
-    return None if pod.owner and pod.owner.uid in context.cluster.templates else _NO_REPLICA_SET
-
-
 def _single_worker(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
     """Name the annotation only if no group, disk or PDB rules out a second copy anyway."""
     why = why_worker_runs_alone(pod, workload, context)
@@ -343,11 +339,6 @@ def _no_probe(pod: Pod, workload: Workload, context: EvictionContext) -> str | N
     needs_annotation = find_second_writer(pod, workload, context.cluster) or why_store_runs_alone(pod, workload)
     change = "annotate it" if needs_annotation else "add a probe or annotate it"
     return with_advice(why, f'if two copies may run, {change} {SURGE}: "true"')
-
-
-def _second_writer(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
-    writer = find_second_writer(pod, workload, context.cluster)
-    return writer.message if writer else None
 
 
 def _too_slow_for_plan(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
@@ -386,7 +377,9 @@ _ROWS: Final[Mapping[Copies, _Row]] = {
     Copies.NO_HASH: lambda pod, workload, _: (
         None if kind_by_hash(pod.labels) is traits_of(workload.ref) else _NO_REPLICA_SET
     ),
-    Copies.NO_TEMPLATE: _no_template,
+    Copies.NO_TEMPLATE: lambda pod, _, context: (
+        None if pod.owner and pod.owner.uid in context.cluster.templates else _NO_REPLICA_SET
+    ),
     Copies.OWN_LABEL: lambda pod, _, context: why_service_loses_pod(pod, context),
     Copies.SINGLE_WORKER: _single_worker,
     Copies.NO_PROBE: _no_probe,
@@ -398,7 +391,7 @@ _ROWS: Final[Mapping[Copies, _Row]] = {
     Copies.WAITED_IN_VAIN: lambda _, workload, context: why_waited_in_vain(workload, context.view),
     Copies.TOO_SLOW_FOR_PLAN: _too_slow_for_plan,
     Copies.GROWN: lambda _, workload, context: why_grown(workload, context.view),
-    Copies.SECOND_WRITER: _second_writer,
+    Copies.SECOND_WRITER: lambda pod, workload, context: find_second_writer(pod, workload, context.cluster),
     Copies.DATA_STORE: lambda pod, workload, _: why_store_runs_alone(pod, workload),
     Copies.GATEWAY_MISSES_ONE: lambda pod, workload, _: why_gateway_misses_one(pod, workload),
     Copies.GATEWAY_MISSES_ALL: lambda pod, workload, _: why_gateway_misses_all(pod, workload),

@@ -3,13 +3,11 @@
 from collections.abc import Iterator
 from typing import Final
 
-from policies.eviction.checks.stateful import opts_in
-from policies.eviction.checks.surge import name_opt_ins
+from policies.eviction.checks.surge import require_opt_in
 from policies.eviction.checks.surge_history import find_version_change
 from policies.eviction.context import EvictionContext
 from policies.values.evictions import Candidate, Refusal
-from policies.values.messages import with_advice
-from policies.values.pods import MOVE_FOR_LOAD, Pod
+from policies.values.pods import Pod
 
 FLOATING_TAG: Final = "floating-tag"
 OTHER_VERSION: Final = "other-version"
@@ -20,14 +18,10 @@ def check_floating_tag(candidate: Candidate, context: EvictionContext) -> Refusa
 
     What to do: Name a fixed version in the image, or annotate the workload with `bayplan.dev/move-for-load: "true"`.
     """
-    pod = candidate.pod
-    if not pod.floating_tag or not context.policy.eviction.only_safe_moves:
+    if not (tag := candidate.pod.floating_tag):
         return None
-    if opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
-        return None
-    why = f'an image has the tag "{pod.floating_tag}", so a new pod may get another version'
-    advice = f"pin the image, or annotate it {name_opt_ins(candidate, context)}"
-    return Refusal(FLOATING_TAG, with_advice(f"{pod}: {why}", advice))
+    why = f'an image has the tag "{tag}", so a new pod may get another version'
+    return require_opt_in(FLOATING_TAG, why, "pin the image, or", candidate, context)
 
 
 def check_other_version(candidate: Candidate, context: EvictionContext) -> Refusal | None:

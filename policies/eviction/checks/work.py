@@ -4,7 +4,7 @@ from typing import Final
 
 from policies.eviction.checks.stateful import is_single, opts_in
 from policies.eviction.checks.surge import name_opt_ins
-from policies.eviction.checks.work_in_progress import can_be_seen_idle, describe_work, may_be_worker
+from policies.eviction.checks.work_in_progress import describe_work, may_be_worker
 from policies.eviction.context import EvictionContext
 from policies.values.evictions import Candidate, Refusal, Urgency
 from policies.values.messages import with_advice
@@ -25,10 +25,8 @@ def check_work_in_progress(candidate: Candidate, context: EvictionContext) -> Re
     a busy worker still moves to fix broken placement.
     """
     work = describe_work_at_risk(candidate, context)
-    if work is None:
-        return None
     exempt = _namespace_opts_in if context.policy.eviction.only_safe_moves else is_repair
-    if exempt(candidate, context):
+    if work is None or exempt(candidate, context):
         return None
     advice = f"to move it anyway, annotate it {name_opt_ins(candidate, context)}"
     return Refusal(WORK_IN_PROGRESS, with_advice(f"{candidate.pod}: {work}", advice))
@@ -60,8 +58,3 @@ def is_repair(candidate: Candidate, context: EvictionContext) -> bool:
     """Return whether the pod itself is in trouble, as on a failing node. A plan's other pods only make room for it."""
     rule = context.policy.rules.get(candidate.rule)
     return rule is not None and rule.urgency is Urgency.REPAIR
-
-
-def never_seen_idle(candidate: Candidate, context: EvictionContext) -> bool:
-    """Return whether waiting cannot lift the refusal."""
-    return not can_be_seen_idle(candidate.pod, context)

@@ -10,6 +10,7 @@ from policies.eviction.checks.workers import has_probe, why_no_server
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
+from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
 from policies.values.indexer import select
 from policies.values.node_sizes import is_accelerator
@@ -66,9 +67,12 @@ def _lacks_service(pod: Pod, cluster: Cluster, policy: Policy) -> bool:
 
 
 def find_work_sign(pod: Pod, context: EvictionContext) -> str | None:
-    """Describe what in a running pod's own spec suggests that it works on tasks, or return None."""
-    if not _has_hint(pod):
-        return None
+    """Say what in a running pod's own spec suggests that it works on tasks, or return None."""
+    sign = _sign_in_spec(pod, context) if _has_hint(pod) else None
+    return sign and f"{sign} suggests work in progress"
+
+
+def _sign_in_spec(pod: Pod, context: EvictionContext) -> str | None:
     if (word := _word_of(pod)) == COSTLY_TO_DELETE:
         return "its positive pod-deletion-cost"
     is_probed = has_probe(pod, context.cluster)
@@ -78,17 +82,11 @@ def find_work_sign(pod: Pod, context: EvictionContext) -> str | None:
         return None
     # With `onlySafeMoves`, no name takes a protection away.
     is_web_server = pod.work_sign == WEB_SERVER and not context.policy.eviction.only_safe_moves
-    return _sign_in_spec(pod, is_probed=is_probed, is_web_server=is_web_server)
-
-
-def _sign_in_spec(pod: Pod, *, is_probed: bool, is_web_server: bool) -> str | None:
     longest_grace = _LONGEST_GRACE_WITH_PROBE if is_probed else _LONGEST_GRACE
     if pod.grace_seconds > (_LONGEST_GRACE_OF_WEB_SERVER if is_web_server else longest_grace):
         return f"its grace period of {pod.grace_seconds:.0f} s"
     # With a readiness probe it is most likely a model server, which answers requests.
-    if _has_device(pod) and not (is_probed or is_web_server):
-        return "a device without a readiness probe"
-    return None
+    return "a device without a readiness probe" if _has_device(pod) and not (is_probed or is_web_server) else None
 
 
 def is_busy(pod: Pod, recent: RecentCpu) -> bool:
@@ -104,10 +102,8 @@ def is_idle(pod: Pod, recent: RecentCpu | None) -> bool:
 def describe_work(pod: Pod, context: EvictionContext) -> str | None:
     """Say why a pod may be in the middle of its work. Return None if it is no worker, or is idle."""
     if _lacks_service(pod, context.cluster, context.policy):
-        why = f"{why_no_server(pod, context.cluster)}, so it counts as a worker"
-    elif sign := find_work_sign(pod, context):
-        why = f"{sign} suggests work in progress"
-    else:
+        why: str | None = f"{why_no_server(pod, context.cluster)}, so it counts as a worker"
+    elif (why := find_work_sign(pod, context)) is None:
         return None
     # A preview may know a usage that the descheduler would not measure under this policy.
     recent = context.samples.recent_cpu.get(pod.uid) if context.policy.signals.measures_pod_cpu else None
@@ -115,9 +111,9 @@ def describe_work(pod: Pod, context: EvictionContext) -> str | None:
     return None if activity is None else f"{why}, and {activity}"
 
 
-def can_be_seen_idle(pod: Pod, context: EvictionContext) -> bool:
-    """Return whether any measurement under this policy could show that a pod is idle."""
-    return context.policy.signals.measures_pod_cpu and not _works_on_device(pod, context)
+def never_seen_idle(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether no measurement under this policy could show that a pod is idle."""
+    return not context.policy.signals.measures_pod_cpu or _works_on_device(candidate.pod, context)
 
 
 def _describe_activity(pod: Pod, recent: RecentCpu | None, *, on_device: bool) -> str | None:

@@ -15,13 +15,10 @@ from policies.values.surges import SURGE
 from policies.values.work_signs import WORDS_WITHOUT_PROBE, WORK_WORDS
 
 
-def has_service(pod: Pod, cluster: Cluster) -> bool:
-    """Return whether a Service selects a pod. In a file without Services, a readiness probe stands in for one."""
-    return has_probe(pod, cluster) if cluster.services is None else bool(selecting(pod, cluster.services))
-
-
-def describe_no_service(cluster: Cluster) -> str:
-    """Say why a pod fails `has_service`. Services that were not read may well exist."""
+def why_no_service(pod: Pod, cluster: Cluster) -> str | None:
+    """Return None if a Service selects a pod. In a file without Services, a readiness probe stands in for one."""
+    if has_probe(pod, cluster) if cluster.services is None else selecting(pod, cluster.services):
+        return None
     if SERVICES in cluster.unreadable:
         return "it is not known whether a Service selects it"
     return "it has no probe and no Services were saved" if cluster.services is None else "no Service selects it"
@@ -29,16 +26,15 @@ def describe_no_service(cluster: Cluster) -> str:
 
 def why_no_server(pod: Pod, cluster: Cluster) -> str | None:
     """Say why the Services do not show that a pod answers requests, or return None if they do."""
-    services = selecting(pod, cluster.services or {})
-    if not services:
-        return None if has_service(pod, cluster) else describe_no_service(cluster)
+    if not (services := selecting(pod, cluster.services or {})):
+        return why_no_service(pod, cluster)
     return "its Services expose only metrics" if all(service.only_metrics for service in services) else None
 
 
-def has_probe(pod: Pod, cluster: Cluster) -> bool:
-    """Return whether a pod's template has a readiness probe or gate."""
+def has_probe(pod: Pod, cluster: Cluster, *, everywhere: bool = False) -> bool:
+    """Return whether a pod's template has a readiness probe or gate, or one `everywhere` that it may serve."""
     template = cluster.templates.get(pod.owner.uid) if pod.owner else None
-    return template is not None and template.probed
+    return template is not None and template.probed and not (everywhere and template.may_serve_unprobed)
 
 
 def why_service_loses_pod(pod: Pod, context: EvictionContext) -> str | None:
@@ -58,8 +54,7 @@ def why_worker_runs_alone(pod: Pod, workload: Workload, context: EvictionContext
     """Return a message if a single replica might do its work twice in a surge."""
     if not context.policy.eviction.only_safe_moves or not is_single(workload) or opts_in(SURGE, pod, workload):
         return None
-    cluster = context.cluster
-    why = _find_word(pod, cluster) if has_service(pod, cluster) else describe_no_service(cluster)
+    why = why_no_service(pod, context.cluster) or _find_word(pod, context.cluster)
     if why is None:
         return None
     advice = f'if two copies may run, annotate it {SURGE}: "true"'

@@ -1,7 +1,7 @@
 """Read HorizontalPodAutoscalers, which count a surge's extra pod, and may scale by a pod's request."""
 
 from collections.abc import Iterable, Mapping
-from typing import Any, Final
+from typing import Any
 
 from policies.values.resources import parse_quantity
 from policies.values.surges import Autoscaler
@@ -10,7 +10,6 @@ from sources.kube.api import KubeApi
 from sources.kube.decode.fields import decode_checked
 
 _Raw = Mapping[str, Any]
-_SHARE: Final = "averageUtilization"
 
 
 def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], Autoscaler]:
@@ -21,11 +20,10 @@ def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], A
 
 def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
     spec = raw["spec"]
-    metrics = {name: _of(name, spec.get("metrics") or ()) for name in ("cpu", "memory")}
-    targets = metrics["memory"]
-    by_share = (name for name in metrics for metric in metrics[name].values() if _SHARE in metric["target"])
-    measured = _of("memory", (raw.get("status") or {}).get("currentMetrics") or ())
-    ratios = (_ratio(measured.get(key, {}).get("current") or {}, metric["target"]) for key, metric in targets.items())
+    targets = {name: _of(name, spec.get("metrics") or (), "target") for name in ("cpu", "memory")}
+    by_share = (name for name in targets for target in targets[name].values() if "averageUtilization" in target)
+    measured = _of("memory", (raw.get("status") or {}).get("currentMetrics") or (), "current")
+    ratios = (_ratio(measured.get(key, {}), target) for key, target in targets["memory"].items())
     scales_up = ((spec.get("behavior") or {}).get("scaleUp") or {}).get("selectPolicy") != "Disabled"
     autoscaler = Autoscaler(
         name=raw["metadata"]["name"],
@@ -36,15 +34,15 @@ def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:
     return (spec["scaleTargetRef"]["kind"], spec["scaleTargetRef"]["name"]), autoscaler
 
 
-def _of(resource: str, metrics: Iterable[_Raw]) -> dict[str, _Raw]:
-    """Return the metrics of a resource by container. That of the whole pod has the empty name."""
+def _of(resource: str, metrics: Iterable[_Raw], part: str) -> dict[str, _Raw]:
+    """Return one part of a resource's metrics by container. That of the whole pod has the empty name."""
     sources = (metric.get("resource") or metric.get("containerResource") or {} for metric in metrics)
-    return {source.get("container") or "": source for source in sources if source.get("name") == resource}
+    return {raw.get("container") or "": raw.get(part) or {} for raw in sources if raw.get("name") == resource}
 
 
 def _ratio(current: _Raw, target: _Raw) -> float:
     """Return use as a share of its target. Use that is not reported is taken to be at the target."""
-    key = "averageValue" if target.get("averageValue") else _SHARE
+    key = "averageValue" if target.get("averageValue") else "averageUtilization"
     if current.get(key) is None:
         return 1.0
     return float(parse_quantity(str(current[key])) / parse_quantity(str(target[key])))
