@@ -172,7 +172,7 @@ def test_the_namespace_is_named_only_where_it_frees_the_pod(app, helps):
 def test_explain_names_the_namespace_too():
     changes = nearest_changes(EvictionCase(context=context_of(WORKERS)), UID)
 
-    assert (f'namespace default is annotated {MOVE_FOR_LOAD}: "true"',) in [
+    assert (f'namespace default is annotated {MOVE_FOR_LOAD}: "true" (only if its pods may be interrupted)',) in [
         one.changes for one in changes if not one.leaves
     ]
 
