@@ -87,8 +87,7 @@ class CooperativeThreads:
 
     def start(self, name: str, run: Callable[[], None]) -> None:
         """Start a thread and run it until it first waits."""
-        turn = _CooperativeThread(name, run)
-        turn.begin(self._turns)
+        _CooperativeThread(name, run).begin(self._turns)
 
     def give_way(self, seconds: float) -> None:
         """Suspend the calling thread for `seconds`. If it is not a cooperative thread, advance the clock instead."""
@@ -96,7 +95,7 @@ class CooperativeThreads:
         if turn is None:
             self._clock.advance(seconds)
             return
-        self._clock.call_after(seconds, turn.alarm())
+        self._clock.call_after(seconds, turn.wake)
         turn.sleep()
 
     def poll(self, ready: Callable[[], bool], *, every: float, at_most: float) -> None:
@@ -105,12 +104,11 @@ class CooperativeThreads:
         The clock evaluates `ready` itself, which avoids switching threads for each check.
         """
         turn = self._turns[threading.get_ident()]
-        ring = turn.alarm()
         ends = self._clock.monotonic() + at_most
 
         def check() -> None:
             if ready() or self._clock.monotonic() >= ends:
-                ring()
+                turn.wake()
             else:
                 self._clock.call_after(every, check)
 
@@ -150,25 +148,13 @@ class _CooperativeThread:
         self._go.acquire()
         self._back.acquire()
         self._thread = threading.Thread(target=self._main, name=name, daemon=True)
-        self._naps = 0
         self._over = False
         self._error: BaseException | None = None
 
     def begin(self, turns: dict[int, _CooperativeThread]) -> None:
         self._thread.start()
         turns[self._thread.ident or 0] = self
-        self._wake()
-
-    def alarm(self) -> Callable[[], None]:
-        """Return a one-shot callback that wakes the thread from its next sleep."""
-        self._naps += 1
-        nap = self._naps
-
-        def ring() -> None:
-            if nap == self._naps and not self._over:
-                self._wake()
-
-        return ring
+        self.wake()
 
     def sleep(self) -> None:
         self._back.release()
@@ -176,10 +162,13 @@ class _CooperativeThread:
 
     def finish(self) -> None:
         while not self._over:
-            self._wake()
+            self.wake()
         self._thread.join(_JOIN_TIMEOUT)
 
-    def _wake(self) -> None:
+    def wake(self) -> None:
+        """Run the thread until it sleeps again or ends."""
+        if self._over:
+            return
         self._go.release()
         self._back.acquire()
         if self._error is not None:

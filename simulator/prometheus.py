@@ -335,8 +335,23 @@ class SimulatedPrometheus:
         return series_of(map(like_usage.labels, pods), times, rates)
 
     def _rates(self, moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
-        """Return each object's rate at each time. Unlike in a real Prometheus, one sample is enough for it."""
-        return _means(moments, values, times, window=window)
+        """Return the mean of the samples in each window, or NaN. Unlike for a real rate, one sample is enough."""
+        totals = np.zeros((len(times), 2, values.shape[1]))
+        first = np.searchsorted(moments, times - window, side="right")
+        last = np.searchsorted(moments, times, side="right")
+        known = np.isfinite(values)
+        # A last row of zeros stands for the scrapes beyond a window's end.
+        terms = np.zeros((len(values) + 1, 2, values.shape[1]))
+        terms[:-1, 0] = np.where(known, values, 0.0)
+        terms[:-1, 1] = known
+        rows = first + np.arange((last - first).max(initial=0))[:, None]
+        # One addition per scrape of a window, because matrix products round differently across machines.
+        for scrapes in np.where(rows < last, rows, -1):
+            totals += terms[scrapes]
+        sums = totals[:, 0]
+        counts = totals[:, 1]
+        found: Floats = np.divide(sums, counts, out=np.full(sums.shape, np.nan), where=counts > 0)
+        return found
 
     def _changes(self, signal: str, at: float, *, offset: float) -> Sequence[Series]:
         """Answer a screen with every node's change for the worse. The reader drops the small ones."""
@@ -423,26 +438,6 @@ class _QuerySpec:
 @cache
 def _labelled(*labels: str) -> Callable[[str], dict[str, str]]:
     return lru_cache(maxsize=_MOST_SERIES)(lambda name: dict(zip(labels, name.split("/"), strict=True)))
-
-
-def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
-    """Simulate a rate: return the mean of the samples in each window, or NaN if there are none."""
-    totals = np.zeros((len(times), 2, values.shape[1]))
-    first = np.searchsorted(moments, times - window, side="right")
-    last = np.searchsorted(moments, times, side="right")
-    known = np.isfinite(values)
-    # A last row of zeros stands for the scrapes beyond a window's end.
-    terms = np.zeros((len(values) + 1, 2, values.shape[1]))
-    terms[:-1, 0] = np.where(known, values, 0.0)
-    terms[:-1, 1] = known
-    rows = first + np.arange((last - first).max(initial=0))[:, None]
-    # One addition per scrape of a window, because matrix products round differently across machines.
-    for scrapes in np.where(rows < last, rows, -1):
-        totals += terms[scrapes]
-    sums = totals[:, 0]
-    counts = totals[:, 1]
-    found: Floats = np.divide(sums, counts, out=np.full(sums.shape, np.nan), where=counts > 0)
-    return found
 
 
 def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool, lookback: float) -> Floats:

@@ -19,9 +19,8 @@ from extender.service import ExtenderDependencies, ExtenderService
 from policies.model.plan import Plan
 from policies.model.policy import Policy
 from simulator.clock import CooperativeThreads
-from simulator.kube.connection import Authorizer
 from simulator.kube.objects import KINDS, Raw
-from simulator.kube.server import ApiServer, NonBlockingApi
+from simulator.kube.server import ApiServer, Authorizer, NonBlockingApi
 from simulator.metrics_server import metrics_server_reader
 from simulator.prometheus import InProcessSlacks, Scraper, extender_reader, simulated_reader
 from sources.policy_file import PolicyFile

@@ -2,9 +2,8 @@
 
 import threading
 
-from simulator.kube.connection import Authorizer
 from simulator.kube.objects import Raw
-from simulator.kube.server import ApiServer, NonBlockingApi
+from simulator.kube.server import ApiServer, Authorizer, NonBlockingApi
 from simulator.services import OWN, WatchPollTrigger
 from webhook.reviewer import CurrentPolicy, ReviewerDependencies
 from webhook.routes import DRAINS, Route

@@ -4,6 +4,7 @@ import math
 from datetime import UTC, datetime
 from typing import Final
 
+from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw, kind_of, timestamp
 from simulator.kube.writes import Writer
 from sources.kube.scale_ups import STATUS_NAME, STATUS_UPDATED
@@ -26,13 +27,8 @@ class Announcer:
         if now - self._told.get((about["uid"], reason), -math.inf) < _REPEATS_AFTER:
             return
         self._told[about["uid"], reason] = now
-        meta = {"namespace": about["namespace"], "name": f"{about['name']}.{reason.lower()}.{now:.0f}"}
-        event: dict[str, object] = {
-            "apiVersion": "v1",
-            "kind": "Event",
-            "metadata": meta,
-            "involvedObject": about | {"kind": "Pod"},
-        }
+        event = manifest("events", namespace=about["namespace"], name=f"{about['name']}.{reason.lower()}.{now:.0f}")
+        event["involvedObject"] = about | {"kind": "Pod"}
         message = "a node was ordered" if buying else "no node can be added"
         event |= {"type": "Normal", "reason": reason, "message": message, "lastTimestamp": timestamp(now)}
         writer.put(event, kind_of(event))
@@ -44,7 +40,6 @@ class Announcer:
             return
         self._status = status
         updated = {STATUS_UPDATED: f"{datetime.fromtimestamp(now, UTC):%Y-%m-%d %H:%M:%S %z %Z}"}
-        meta = {"namespace": "kube-system", "name": STATUS_NAME, "annotations": updated}
         text = f"clusterWide:\n  scaleUp:\n    status: {'InProgress' if buying else 'NoActivity'}\n"
-        raw: dict[str, object] = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"status": text}}
-        writer.put(raw, kind_of(raw))
+        raw = manifest("configmaps", namespace="kube-system", name=STATUS_NAME, annotations=updated)
+        writer.put(raw | {"data": {"status": text}}, kind_of(raw))

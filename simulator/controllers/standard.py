@@ -7,12 +7,7 @@ from typing import Final
 from simulator.controllers.budgets import DisruptionController
 from simulator.controllers.jobs import Jobs
 from simulator.controllers.resizes import DeferredResizes
-from simulator.controllers.workloads import (
-    Deployments,
-    GarbageCollectorController,
-    ReplicaSets,
-    StatefulSets,
-)
+from simulator.controllers.workloads import Deployments, GarbageCollectorController, ReplicaSets, StatefulSets
 from simulator.kube.objects import Raw, kind_named, timestamp
 from simulator.kube.quotas import QUOTAS, quota_use
 from simulator.kube.server import SimulatedController
@@ -57,12 +52,11 @@ class Kubelets:
             self._resizes.react(change, writer)
         if change.kind is not PODS or change.type == "DELETED" or not _waits_for_start(pod):
             return
+        start = partial(self._start, key_of(pod), pod["metadata"]["uid"], writer)
         if self._start_after:
-            key = key_of(pod)
-            uid = pod["metadata"]["uid"]
-            writer.later(self._start_after, lambda: self._start(key, uid, writer))
+            writer.later(self._start_after, start)
         else:
-            self._start(key_of(pod), pod["metadata"]["uid"], writer)
+            start()
 
     def _start(self, key: Key, uid: str, writer: Writer) -> None:
         pod = writer.store.get(PODS, key)
@@ -92,9 +86,7 @@ class Kubelets:
 
 def set_ready(key: Key, writer: Writer, *, ready: bool) -> None:
     """Make a pod's readiness probe succeed or fail."""
-    pod = writer.require(PODS, key)
-    status = with_condition(pod["status"], "Ready", str(ready), at=writer.clock.now())
-    writer.store.replace(PODS, pod | {"status": status})
+    writer.set_condition(writer.require(PODS, key), "Ready", str(ready))
 
 
 def stop_kubelet(node: str, writer: Writer) -> None:
@@ -119,7 +111,7 @@ def _mark_unreachable(name: str, writer: Writer) -> None:
     status = with_condition(node.get("status") or {}, "Ready", "Unknown", at=at, reason="NodeStatusUnknown")
     writer.store.replace(NODES, node | {"spec": tainted, "status": status})
     for pod in [pod for pod in writer.store.all(PODS) if pod["spec"].get("nodeName") == name]:
-        writer.store.replace(PODS, pod | {"status": with_condition(pod.get("status") or {}, "Ready", "False", at=at)})
+        writer.set_condition(pod, "Ready", "False")
         if (seconds := _tolerated_for(pod)) is not None:
             writer.later(max(seconds, 0), partial(_delete_for_taint, key_of(pod), pod["metadata"]["uid"], writer))
 
@@ -139,10 +131,8 @@ def _tolerated_for(pod: Raw) -> float | None:
 def _delete_for_taint(key: Key, uid: str, writer: Writer) -> None:
     """Delete a pod, like the taint eviction controller (`addConditionAndDeletePod`)."""
     pod = writer.store.get(PODS, key)
-    at = writer.clock.now()
     if pod is not None and pod["metadata"]["uid"] == uid:
-        status = with_condition(pod["status"], "DisruptionTarget", "True", at=at, reason="DeletionByTaintManager")
-        writer.store.replace(PODS, pod | {"status": status})
+        writer.set_condition(pod, "DisruptionTarget", "True", reason="DeletionByTaintManager")
         writer.delete(PODS, key, DeleteOptions())
 
 
@@ -152,11 +142,5 @@ def _waits_for_start(pod: Raw) -> bool:
 
 
 def standard_controllers(*, kubelets: Kubelets | None = None) -> tuple[SimulatedController, ...]:
-    workloads: tuple[SimulatedController, ...] = (
-        Deployments(),
-        ReplicaSets(),
-        StatefulSets(),
-        Jobs(),
-        GarbageCollectorController(),
-    )
+    workloads = Deployments(), ReplicaSets(), StatefulSets(), Jobs(), GarbageCollectorController()
     return (*workloads, kubelets or Kubelets(), DisruptionController(), QuotaController())

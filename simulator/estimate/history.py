@@ -45,28 +45,14 @@ class ClusterHistory:
     rollouts: Mapping[int, Sequence[int]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        """Reject arrays that do not describe the same cluster."""
+        """Reject a cluster that cannot be played."""
         nodes = len(self.allocatable)
         pods = len(self.node)
         slots = len(self.demand)
         if not (nodes and pods):
             raise ValueError(f"expected at least one node and one pod, got {nodes} and {pods}")
-        shapes = {
-            "requests": (self.requests, (pods, self.allocatable.shape[1])),
-            "demand": (self.demand, (slots, pods)),
-            "workload": (self.workload, (pods,)),
-            "movable": (self.movable, (pods,)),
-            "namespace": (self.namespace, (self.workloads,)),
-            "allowed": (self.allowed, (self.workloads, nodes)),
-            "background": (self.background, (slots, nodes)),
-        }
-        for name, (values, shape) in shapes.items():
-            if values is not None and values.shape != shape:
-                raise ValueError(f"{name}: expected the shape {shape}, got {values.shape}")
         if not 0 < self.start < slots:
             raise ValueError(f"start: expected a slot from 1 to {slots - 1}, got {self.start}")
-        if self.node.min() < 0 or self.node.max() >= nodes:
-            raise ValueError(f"node: expected 0 to {nodes - 1}, got {self.node.min()} to {self.node.max()}")
         if not (self.cores > 0).all():
             raise ValueError(f"allocatable: expected CPU on every node, got {self.cores.min():g} cores on one")
 

@@ -1,7 +1,7 @@
 """The call log of the in-memory API server, and fault injection for calls that match a pattern."""
 
 import threading
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import Any, Protocol
@@ -43,20 +43,8 @@ class RecordedCall:
         return f"{self.user}: {self.verb} {self.resource} {self.path}"
 
 
-class ApiCallLog:
-    """A thread-safe log of calls, oldest first."""
-
-    def __init__(self) -> None:
-        self._calls: list[RecordedCall] = []
-        self._lock = threading.Lock()
-
-    def add(self, call: RecordedCall) -> None:
-        with self._lock:
-            self._calls.append(call)
-
-    def clear(self) -> None:
-        with self._lock:
-            self._calls.clear()
+class ApiCallLog(list[RecordedCall]):
+    """The calls so far, oldest first."""
 
     def of(self, verb: str = "*", resource: str = "*", *, user: str = "*", path: str = "*") -> list[RecordedCall]:
         """Return the calls that match every pattern: `calls.of("create", "pods/eviction")`."""
@@ -68,13 +56,6 @@ class ApiCallLog:
             and fnmatchcase(call.user, user)
             and fnmatchcase(call.path, path)
         ]
-
-    def __iter__(self) -> Iterator[RecordedCall]:
-        with self._lock:
-            return iter(tuple(self._calls))
-
-    def __len__(self) -> int:
-        return len(self._calls)
 
 
 Serve = Callable[[], ApiResponse]

@@ -1,4 +1,4 @@
-"""The in-memory API server and its request routing.
+"""The in-memory API server, its request routing and its clients' connections.
 
 It behaves like kube-apiserver wherever Bayplan could notice, but has no authentication or schema validation.
 """
@@ -8,13 +8,13 @@ from collections import deque
 from collections.abc import Callable, Container, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Protocol
 
 import orjson
 
 from simulator.clock import ManualClock
 from simulator.kube import surge_policy
-from simulator.kube.connection import Authorizer, Connection
 from simulator.kube.faults import ApiCallLog, Faults, RecordedCall
 from simulator.kube.objects import (
     Failure,
@@ -30,7 +30,7 @@ from simulator.kube.objects import (
 from simulator.kube.store import Lister, Store, StoreChange
 from simulator.kube.watches import Stream, Watches, bookmark
 from simulator.kube.writes import PODS, DeleteOptions, Writer, evict
-from sources.kube.api import ApiResponse, Interrupted, Unreachable
+from sources.kube.api import ACCESS_PATH, IDENTITY_PATH, ApiResponse, Interrupted, Unreachable, status_error
 from sources.kube.decode.trimming import KEPT, trimmed_list
 
 _MERGE_PATCH = "application/merge-patch+json"
@@ -150,6 +150,18 @@ class SimulatedController(Protocol):
         ...
 
 
+class Authorizer(Protocol):
+    """Decides what one user may do."""
+
+    def allow(self, attributes: Raw) -> bool:
+        """Return whether an access review with these `resourceAttributes` is allowed."""
+        ...
+
+    def check(self, call: RecordedCall) -> None:
+        """Raise a `Failure` if the call is forbidden."""
+        ...
+
+
 class ApiServer:
     """An in-memory API server, usable as a `KubeApi` for the user `test`. Use `connect` for other users.
 
@@ -184,6 +196,9 @@ class ApiServer:
         self._store.listeners.append(self._unseen.append)
         self._closed = False
         self._share_lists = share_lists
+        as_test = self.connect("test")
+        self.request = as_test.request
+        self.stream = as_test.stream
         self.clock.on_move(self._wake)
         for name in ("default", "kube-system", "bayplan-system"):
             self._writer.add_namespace(name)
@@ -198,23 +213,6 @@ class ApiServer:
 
     # ------------------------------------------------------------------ KubeApi
 
-    def request(
-        self,
-        method: str,
-        path: str,
-        *,
-        query: Mapping[str, str] | None = None,
-        body: object = None,
-        content_type: str = "application/json",
-        timeout: float = 10.0,
-    ) -> ApiResponse:
-        return self.connect("test").request(
-            method, path, query=query, body=body, content_type=content_type, timeout=timeout
-        )
-
-    def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
-        return self.connect("test").stream(path, query=query, timeout=timeout)
-
     def connect(self, user: str, rights: Authorizer | None = None) -> Connection:
         """Return a client for `user`. Its calls are logged and matched against faults under that name.
 
@@ -226,10 +224,9 @@ class ApiServer:
 
     def put(self, *objects: Raw) -> None:
         """Store objects verbatim, including status, UID and timestamps, replacing any of the same name."""
-        with self._changed:
+        with self.writing() as writer:
             for raw in objects:
-                self._writer.put(copied(raw), kind_of(raw))
-            self._settle()
+                writer.put(copied(raw), kind_of(raw))
 
     def install_surge_policy(self) -> None:
         """Install the chart's admission policy for surges. No pod is detached without it."""
@@ -262,16 +259,14 @@ class ApiServer:
         return self._store.newest[kind]
 
     def bind(self, pod: str, node: str, namespace: str = "default") -> None:
-        with self._changed:
-            self._writer.bind((namespace, pod), node)
-            self._settle()
+        with self.writing() as writer:
+            writer.bind((namespace, pod), node)
 
     def remove(self, plural: str, name: str, namespace: str = "default") -> None:
         """Remove an object immediately, ignoring grace periods and finalizers."""
         kind = kind_named(plural)
-        with self._changed:
-            self._store.remove(kind, (namespace if kind.namespaced else "", name))
-            self._settle()
+        with self.writing() as writer:
+            writer.store.remove(kind, (namespace if kind.namespaced else "", name))
 
     # ------------------------------------------------------------------ controllers
 
@@ -313,21 +308,21 @@ class ApiServer:
 
     # ------------------------------------------------------------------ serving
 
-    def answer(self, call: RecordedCall, target: Target, content_type: str) -> ApiResponse:
+    def answer(self, call: RecordedCall, content_type: str) -> ApiResponse:
         with self._changed:
             if self._closed:
                 raise Unreachable(f"{call.method} {call.path}: connection refused")
-            status, body = self._router.handle(call, target, content_type)
-            shared = call.user in self._share_lists and call.method == "GET" and target.name is None
+            status, body = self._router.handle(call, call.target, content_type)
+            shared = call.user in self._share_lists and call.method == "GET" and call.target.name is None
             result = ApiResponse(status, body if shared else copied(body), float(int(self.now())))
             self._settle()
             return result
 
-    def open_watch(self, path: str, target: Target, query: dict[str, str]) -> Stream:
+    def open_watch(self, call: RecordedCall) -> Stream:
         with self._changed:
             if self._closed:
-                raise Unreachable(f"WATCH {path}: connection refused")
-            return self.watches.open(path, target, query)
+                raise Unreachable(f"WATCH {call.path}: connection refused")
+            return self.watches.open(call.path, call.target, dict(call.query))
 
     # ------------------------------------------------------------------ controller dispatch and timers
 
@@ -341,15 +336,76 @@ class ApiServer:
 
     def _later(self, seconds: float, action: Callable[[], None]) -> None:
         def act() -> None:
-            with self._changed:
+            with self.writing():
                 action()
-                self._settle()
 
         self.clock.call_after(seconds, act)
 
     def _wake(self) -> None:
         with self._changed:
             self._changed.notify_all()
+
+
+class Connection:
+    """A `KubeApi` for one user. The user's name identifies its calls in the call log and in fault patterns."""
+
+    def __init__(self, server: ApiServer, user: str, rights: Authorizer | None = None) -> None:
+        self._server = server
+        self._rights = rights
+        self.user = user
+
+    def request(
+        self,
+        method: str,
+        path: str,
+        *,
+        query: Mapping[str, str] | None = None,
+        body: object = None,
+        content_type: str = "application/json",
+        timeout: float = 10.0,
+    ) -> ApiResponse:
+        if method == "POST" and path in {IDENTITY_PATH, ACCESS_PATH}:
+            return ApiResponse(201, {"status": self._review(copied(body))})
+        try:
+            call = self._recorded(method, path, dict(query or {}), copied(body))
+            fault = self._server.faults.take(call)
+            serve = partial(self._server.answer, call, content_type)
+            if fault is None:
+                return serve()
+            return fault.meet(call, serve, clock=self._server.clock, timeout=timeout)
+        except Failure as failure:
+            raise _error(failure) from failure
+
+    def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
+        """Open a watch. Errors in opening it are raised immediately, not during iteration."""
+        try:
+            call = self._recorded("GET", path, {"watch": "1", **query}, None)
+            fault = self._server.faults.take(call)
+            if fault is not None:
+                fault.meet(call, lambda: ApiResponse(200), clock=self._server.clock, timeout=timeout)
+            opened = self._server.open_watch(call)
+        except Failure as failure:
+            raise _error(failure) from failure
+        return self._server.watches.events(opened, timeout)
+
+    def _review(self, review: Raw) -> Raw:
+        """Return the `status` of a SelfSubjectReview or SelfSubjectAccessReview, without storing or logging it."""
+        if review["kind"] == "SelfSubjectReview":
+            return {"userInfo": {"username": self.user}}
+        return {"allowed": self._rights is None or self._rights.allow(review["spec"]["resourceAttributes"])}
+
+    def _recorded(self, method: str, path: str, query: dict[str, str], body: object) -> RecordedCall:
+        target = parse_path(path)
+        at = self._server.clock.now()
+        call = RecordedCall(user=self.user, method=method, path=path, target=target, query=query, body=body, at=at)
+        self._server.calls.append(call)
+        if self._rights is not None:
+            self._rights.check(call)
+        return call
+
+
+def _error(failure: Failure) -> Exception:
+    return status_error(failure.status, failure.body(), retry_after=float(failure.retry_after) or None)
 
 
 class NonBlockingApi:

@@ -45,7 +45,7 @@ class Watches:
         passes = request_predicate(query, target.kind, target.namespace)
         if asked in {"", "0"}:
             stream.position = self.store.version
-            stream.pending = [_event("ADDED", raw) for raw in self.store.all(target.kind) if passes(raw)]
+            stream.pending = [{"type": "ADDED", "object": raw} for raw in self.store.all(target.kind) if passes(raw)]
         self._open.append(stream)
         return stream
 
@@ -133,8 +133,4 @@ def _seen(change: StoreChange, passes: Callable[[Raw], bool]) -> Raw | None:
     now = change.type != "DELETED" and passes(change.now)
     if not was and not now:
         return None
-    return _event("MODIFIED" if was and now else "DELETED" if was else "ADDED", change.now)
-
-
-def _event(kind: str, raw: Raw) -> Raw:
-    return {"type": kind, "object": raw}
+    return {"type": "MODIFIED" if was and now else "DELETED" if was else "ADDED", "object": change.now}

@@ -38,6 +38,7 @@ NAMESPACES = kind_named("namespaces")
 PODS = kind_named("pods")
 ENDED = ("Succeeded", "Failed")
 _GATED = {"reason": "SchedulingGated", "message": "Scheduling is blocked due to non-empty scheduling gates"}
+_EVICTING = {"reason": "EvictionByEvictionAPI", "message": "Eviction API: evicting"}
 _SERVER_OWNED = ("uid", "creationTimestamp", "generation", "deletionTimestamp", "deletionGracePeriodSeconds")
 PDBS = kind_named("poddisruptionbudgets")
 _LARGEST_DISRUPTED = 2000  # MaxDisruptedPodSize
@@ -252,6 +253,10 @@ class Writer:
         status = with_condition(status, "PodScheduled", "True", at=self.clock.now())
         return self.store.replace(PODS, pod | {"spec": pod["spec"] | {"nodeName": node}, "status": status})
 
+    def set_condition(self, pod: Raw, kind: str, value: str, **more: str) -> None:
+        status = with_condition(pod.get("status") or {}, kind, value, at=self.clock.now(), **more)
+        self.store.replace(PODS, pod | {"status": status})
+
     def _terminate(self, kind: ServedKind, current: Raw, grace: int) -> Raw:
         meta = dict(current["metadata"])
         ends = self.clock.now() + grace
@@ -374,7 +379,7 @@ def evict(writer: Writer, key: Key, body: Raw, query: dict[str, str]) -> Raw:
     # As in kube-apiserver, preconditions come after the PDB, so a wrong UID still uses up a disruption.
     writer.check_preconditions(PODS, pod, options)
     if not options.dry_run:
-        _mark_disruption_target(writer, pod)
+        writer.set_condition(pod, "DisruptionTarget", "True", **_EVICTING)
         writer.delete(PODS, key, replace(options, resource_version=None))
     return {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success", "code": 201}
 
@@ -431,11 +436,3 @@ def _charge_pdb(writer: Writer, pdb: Raw, pod: str, *, dry_run: bool) -> None:
 def _pdb_failure(status: int, why: str, *, retry_after: int = 0) -> Failure:
     reason = "TooManyRequests" if status == 429 else "Forbidden"  # noqa: PLR2004  # HTTP's own number
     return Failure(status, reason, REFUSED, (FailureCause("DisruptionBudget", why),), retry_after)
-
-
-def _mark_disruption_target(writer: Writer, pod: Raw) -> None:
-    current = writer.require(PODS, key_of(pod))
-    reason = {"reason": "EvictionByEvictionAPI", "message": "Eviction API: evicting"}
-    at = writer.clock.now()
-    status = with_condition(current.get("status") or {}, "DisruptionTarget", "True", at=at, **reason)
-    writer.store.replace(PODS, current | {"status": status})

@@ -2,7 +2,6 @@
 
 from functools import partial
 
-from simulator.clock import ManualClock
 from simulator.controllers.standard import NODES
 from simulator.controllers.workloads import active
 from simulator.kube.objects import Raw
@@ -14,9 +13,8 @@ from simulator.scenarios.model import NodeChange
 class NodeChanges:
     """The changes in force. They may overlap: a node always shows its original state with all of them applied."""
 
-    def __init__(self, server: ApiServer, clock: ManualClock) -> None:
+    def __init__(self, server: ApiServer) -> None:
         self._server = server
-        self._clock = clock
         self._active: list[NodeChange] = []
         self._original_labels: dict[str, Raw] = {}
 
@@ -24,7 +22,7 @@ class NodeChanges:
         """Change a node, and undo that after `seconds`."""
         self._active.append(change)
         self._apply(change)
-        self._clock.call_after(seconds, partial(self._undo, change))
+        self._server.clock.call_after(seconds, partial(self._undo, change))
 
     def count_misplaced(self) -> int:
         """Count the pods on a node with an added taint or condition, or without the labels of their `nodeSelector`."""
@@ -34,7 +32,6 @@ class NodeChanges:
         return sum(
             spec["nodeName"] in unfit or not spec.get("nodeSelector", {}).items() <= labels[spec["nodeName"]].items()
             for spec in specs
-            if spec["nodeName"] in labels
         )
 
     def _undo(self, change: NodeChange) -> None:
@@ -58,7 +55,7 @@ class NodeChanges:
             writer.patch(NODES, key, {"metadata": {"labels": patched}, "spec": {"taints": taints}})
             if change.condition:
                 holds = any(ongoing.condition == change.condition for ongoing in changes)
-                status = with_condition(node["status"], change.condition, str(holds), at=self._clock.now())
+                status = with_condition(node["status"], change.condition, str(holds), at=self._server.clock.now())
                 writer.patch(NODES, key, {"status": status}, subresource="status")
 
 

@@ -121,7 +121,7 @@ class ScenarioTrial:
             loads=DemandModel(profiles={workload.name: _profile(workload) for workload in scenario.workloads}),
             memory=_memory_model(scenario),
         )
-        self._nodes = NodeChanges(self.cluster.server, self.cluster.clock)
+        self._nodes = NodeChanges(self.cluster.server)
         if any(event.change_node for event in scenario.events):
             self.measures["misplacedPodSeconds"] = 0.0
         self._shortfalls = ShortfallMeter(self.cluster.clock)

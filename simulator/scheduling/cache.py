@@ -298,16 +298,15 @@ class Cache:
         if node is not None:
             self._nodes[name] = node
             self.raw_nodes[name] = raw
-        if node != before:
-            self._renewed = True
-            what = (
-                ClusterEventKind.NODE_REMOVED
-                if node is None
-                else ClusterEventKind.NODE_ADDED
-                if before is None
-                else ClusterEventKind.NODE_CHANGED
-            )
-            yield Event(what=what, node=node, old_node=before)
+        if node == before:
+            return
+        self._renewed = True
+        if node is None:
+            yield Event(what=ClusterEventKind.NODE_REMOVED, old_node=before)
+        elif before is None:
+            yield Event(what=ClusterEventKind.NODE_ADDED, node=node)
+        else:
+            yield Event(what=ClusterEventKind.NODE_CHANGED, node=node, old_node=before)
 
     def _take_service(self, raw: Raw, *, gone: bool) -> None:
         meta = raw["metadata"]

@@ -4,11 +4,12 @@ A `WsgiExtender` takes and returns the bytes of the protocol (`k8s.io/kube-sched
 names). It calls a WSGI application in this process, such as that of `extender.http.app.create_app`.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
 from io import BytesIO
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
+from wsgiref.types import WSGIApplication
+from wsgiref.util import setup_testing_defaults
 
 import numpy as np
 import orjson
@@ -21,16 +22,13 @@ from simulator.scheduling.preemption import DryRunCandidate
 from simulator.scheduling.queue import EXTENDER
 from simulator.scheduling.scores import FeasibleRows, Scores
 
-if TYPE_CHECKING:
-    from _typeshed.wsgi import WSGIApplication
-
 TIMEOUT: Final = 5.0  # DefaultExtenderTimeout
 _SCALE: Final = 10  # MaxNodeScore / MaxExtenderPriority
 _HEAD: Final = frozenset({"apiVersion", "kind"})  # objects from an informer's cache have none
 
 
 class ExtenderError(Exception):
-    """A failed extender call. `seconds` is how long kube-scheduler waited for it."""
+    """A failed extender call, which kube-scheduler ignores. `seconds` is how long kube-scheduler waited for it."""
 
     def __init__(self, text: str, *, seconds: float = 0.0) -> None:
         super().__init__(text)
@@ -46,7 +44,6 @@ class WsgiExtender:
     """
 
     app: WSGIApplication
-    name: str = "http://bayplan-extender/v1"
     weight: int = 1
     latency: float = 0.0
     timeout: float = TIMEOUT
@@ -65,42 +62,25 @@ class WsgiExtender:
 
     def _post(self, verb: str, body: bytes) -> bytes:
         if self.down:
-            raise ExtenderError(f'Post "{self.name}/{verb}": connect: connection refused')
+            raise ExtenderError("connection refused")
         if self.latency > self.timeout:
-            why = (
-                f'Post "{self.name}/{verb}": context deadline exceeded (Client.Timeout exceeded while awaiting headers)'
-            )
-            raise ExtenderError(why, seconds=self.timeout)
+            raise ExtenderError("context deadline exceeded", seconds=self.timeout)
+        environ: dict[str, Any] = {
+            "REQUEST_METHOD": "POST",
+            "PATH_INFO": f"/v1/{verb}",
+            "CONTENT_LENGTH": str(len(body)),
+            "wsgi.input": BytesIO(body),
+        }
+        setup_testing_defaults(environ)
         status: list[str] = []
 
         def start(code: str, _headers: object, _problem: object = None) -> Any:  # noqa: ANN401  # `write` is never used
             status.append(code)
 
-        reply = b"".join(self.app(_environ(f"/v1/{verb}", body), start))
+        reply = b"".join(self.app(environ, start))
         if not status[0].startswith("200 "):
-            raise ExtenderError(f"failed {verb} with extender at URL {self.name}/{verb}, code {status[0][:3]}")
+            raise ExtenderError(status[0])
         return reply
-
-
-def _environ(path: str, body: bytes) -> dict[str, Any]:
-    return {
-        "REQUEST_METHOD": "POST",
-        "SCRIPT_NAME": "",
-        "PATH_INFO": path,
-        "QUERY_STRING": "",
-        "CONTENT_TYPE": "application/json",
-        "CONTENT_LENGTH": str(len(body)),
-        "SERVER_NAME": "extender",
-        "SERVER_PORT": "80",
-        "SERVER_PROTOCOL": "HTTP/1.1",
-        "wsgi.version": (1, 0),
-        "wsgi.url_scheme": "http",
-        "wsgi.input": BytesIO(body),
-        "wsgi.errors": BytesIO(),
-        "wsgi.multithread": False,
-        "wsgi.multiprocess": False,
-        "wsgi.run_once": False,
-    }
 
 
 class ExtenderChain:
@@ -118,10 +98,11 @@ class ExtenderChain:
             if not found.open.any():
                 return
             names = self._names(np.flatnonzero(found.open))
-            reply = self._try(extender, partial(self._ask_filter, info, names))
-            if reply is None:
+            try:
+                kept, failed, lasting = self._ask_filter(info, names, extender)
+            except ExtenderError as problem:
+                self.waited += problem.seconds
                 continue
-            kept, failed, lasting = reply
             if len(kept) != len(names):
                 found.plugins.add(EXTENDER)
             found.open = rows.named(kept)
@@ -136,7 +117,7 @@ class ExtenderChain:
         for extender in self._extenders:
             body = _args(info, self._names(chosen))
             try:
-                reply = self._read(extender, "prioritize", extender.prioritize(body))
+                reply = self._read(extender, extender.prioritize(body))
             except ExtenderError as problem:
                 self.waited += problem.seconds
                 continue
@@ -148,34 +129,24 @@ class ExtenderChain:
     def preempt(self, info: PodInfo, candidates: Sequence[DryRunCandidate]) -> Sequence[DryRunCandidate]:
         """Return the candidates and victims as revised by the extenders (`callExtenders`)."""
         for extender in self._extenders:
-            reply = self._try(extender, partial(self._ask_preempt, info, candidates))
-            if reply is not None:
-                candidates = reply
+            try:
+                candidates = self._ask_preempt(info, candidates, extender)
+            except ExtenderError as problem:
+                self.waited += problem.seconds
             if not candidates:
                 break
         return candidates
-
-    def _try[T](self, extender: WsgiExtender, ask: Callable[[WsgiExtender], T]) -> T | None:
-        """Return the result of a call, or None if it fails."""
-        try:
-            return ask(extender)
-        except ExtenderError as problem:
-            self.waited += problem.seconds
-            return None
 
     def _ask_filter(
         self, info: PodInfo, names: Sequence[str], extender: WsgiExtender
     ) -> tuple[Sequence[str], Mapping[str, str], Mapping[str, str]]:
         """Call an extender's filter verb (`HTTPExtender.Filter`)."""
-        reply = self._read(extender, "filter", extender.filter(_args(info, names)))
+        reply = self._read(extender, extender.filter(_args(info, names)))
         if reply.get("Error"):
             raise ExtenderError(reply["Error"])
         kept: Sequence[str] = reply.get("NodeNames") or ()
-        known = {*names}
-        strange = next((name for name in kept if name not in known), None)
-        if strange is not None:
-            why = f'claims a filtered node "{strange}" which is not found in the input node list'
-            raise ExtenderError(f'extender "{extender.name}" {why}')
+        if not set(kept).issubset(names):
+            raise ExtenderError("it passes a node that it was not offered")
         return kept, reply.get("FailedNodes") or {}, reply.get("FailedAndUnresolvableNodes") or {}
 
     def _ask_preempt(
@@ -184,32 +155,30 @@ class ExtenderChain:
         """Call an extender's preempt verb (`HTTPExtender.ProcessPreemption`)."""
         given = {candidate.node: _victims(candidate) for candidate in candidates}
         args = {"Pod": _plain(info.raw), "NodeNameToVictims": None, "NodeNameToMetaVictims": given}
-        reply = self._read(extender, "preempt", extender.preempt(orjson.dumps(args)))
+        reply = self._read(extender, extender.preempt(orjson.dumps(args)))
         left = [
-            DryRunCandidate(node, self._named(extender, node, victims), victims.get("NumPDBViolations") or 0)
+            DryRunCandidate(node, self._named(node, victims), victims.get("NumPDBViolations") or 0)
             for node, victims in (reply.get("NodeNameToMetaVictims") or {}).items()
         ]
         return [candidate for candidate in left if candidate.victims]
 
-    def _named(self, extender: WsgiExtender, node: str, victims: Raw) -> tuple[PodInfo, ...]:
+    def _named(self, node: str, victims: Raw) -> tuple[PodInfo, ...]:
         there = {resident.uid: resident for resident in self._cache.standing.residents(node)}
-        for victim in victims.get("Pods") or ():
-            uid = victim["UID"]
-            if uid not in there:
-                why = f"claims to preempt pod (UID: {uid}) on node: {node}, but the pod is not found on that node"
-                raise ExtenderError(f"extender: {extender.name} {why}")
-        return tuple(there[victim["UID"]] for victim in victims.get("Pods") or ())
+        uids = [victim["UID"] for victim in victims.get("Pods") or ()]
+        if not there.keys() >= set(uids):
+            raise ExtenderError(f"it names a victim that is not on {node}")
+        return tuple(there[uid] for uid in uids)
 
     def _names(self, chosen: FeasibleRows) -> list[str]:
         nodes = self._cache.standing.rows.nodes
         return [nodes[row].name for row in chosen.tolist()]
 
-    def _read(self, extender: WsgiExtender, verb: str, reply: bytes) -> Any:  # noqa: ANN401  # any JSON value
+    def _read(self, extender: WsgiExtender, reply: bytes) -> Any:  # noqa: ANN401  # any JSON value
         self.waited += extender.latency
         try:
             return orjson.loads(reply)
         except orjson.JSONDecodeError as problem:
-            raise ExtenderError(f"{extender.name}/{verb}: {problem}") from problem
+            raise ExtenderError(str(problem)) from problem
 
 
 def _args(info: PodInfo, names: Sequence[str]) -> bytes:

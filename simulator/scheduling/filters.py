@@ -5,7 +5,7 @@ A rejection that preemption cannot fix (UnschedulableAndUnresolvable) is called 
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -64,83 +64,59 @@ def _pod_affinity(pod: Pod, occupancy: Occupancy) -> Iterable[RejectedNodes]:
 class Plugin:
     """A kube-scheduler filter plugin.
 
-    `says` and `lasting` both take the nodes that `predicate` rejected. `says` returns kube-scheduler's
-    message, and `lasting` returns True if preemption cannot help.
+    `says` is kube-scheduler's message for the nodes that `predicate` rejects, and `lasting` means that preemption
+    cannot help. `by_cause` has both for the causes that differ from that.
     """
 
     name: str
     predicate: Predicate
-    says: Callable[[RejectedNodes], str]
-    lasting: Callable[[RejectedNodes], bool]
-
-
-def _always(text: str) -> Callable[[RejectedNodes], str]:
-    return lambda _rejected: text
-
-
-def _never(_rejected: RejectedNodes) -> bool:
-    return False
-
-
-def _ever(_rejected: RejectedNodes) -> bool:
-    return True
+    says: str
+    lasting: bool = False
+    by_cause: Mapping[FilterCause, tuple[str, bool]] = field(default_factory=dict)
 
 
 def insufficient_message(resource: str) -> str:
     return "Too many pods" if resource == PODS else f"Insufficient {resource}"
 
 
-def _lacks(rejected: RejectedNodes) -> str:
-    return insufficient_message(rejected.lacks or rejected.reason)
-
-
-def _lacks_label(rejected: RejectedNodes) -> bool:
-    return rejected.cause is FilterCause.NO_TOPOLOGY_LABEL
-
-
-def _mismatch(rejected: RejectedNodes) -> str:
-    return f"{_MISMATCH} (missing required label)" if _lacks_label(rejected) else _MISMATCH
-
-
-def _anti_affinity_message(rejected: RejectedNodes) -> str:
-    own = rejected.cause is FilterCause.OWN_ANTI_AFFINITY
-    return f"node(s) didn't {'match pod' if own else 'satisfy existing pods'} anti-affinity rules"
-
-
-_IN_USE: Final = frozenset({FilterCause.USED_BY_POD, FilterCause.USED_ON_NODE})
-_VOLUME_TEXTS: Final = {
-    FilterCause.VOLUME_AFFINITY: "node(s) didn't match PersistentVolume's node affinity",
-    FilterCause.CLAIM_UNBOUND: "pod has unbound immediate PersistentVolumeClaims",
-    FilterCause.NO_CLAIM: "persistentvolumeclaim not found",
-    FilterCause.NO_VOLUME: "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)",
-    FilterCause.USED_BY_POD: "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode"
-    " already in-use by another pod",
+_NO_VOLUME_TO_BIND: Final = "node(s) didn't find available persistent volumes to bind"
+_CLAIM_IN_USE: Final = (
+    "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod"
+)
+_VOLUME_CAUSES: Final = {
+    FilterCause.VOLUME_AFFINITY: ("node(s) didn't match PersistentVolume's node affinity", True),
+    FilterCause.CLAIM_UNBOUND: ("pod has unbound immediate PersistentVolumeClaims", True),
+    FilterCause.NO_CLAIM: ("persistentvolumeclaim not found", True),
+    FilterCause.NO_VOLUME: ("node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)", True),
+    FilterCause.USED_BY_POD: (_CLAIM_IN_USE, False),
+    FilterCause.USED_ON_NODE: (_NO_VOLUME_TO_BIND, False),
 }
-
-
-def _volume(rejected: RejectedNodes) -> str:
-    return _VOLUME_TEXTS.get(rejected.cause, "node(s) didn't find available persistent volumes to bind")
-
+_SPREAD_CAUSES: Final = {FilterCause.NO_TOPOLOGY_LABEL: (f"{_MISMATCH} (missing required label)", True)}
 
 # In the order of getDefaultPlugins; only the first plugin that rejects a node is reported.
 PLUGINS: Final = (
-    Plugin("NodeUnschedulable", Predicate("cordoned", _cordoned), _always("node(s) were unschedulable"), _ever),
-    Plugin("TaintToleration", TAINTS, _always("node(s) had untolerated taint(s)"), _ever),
-    Plugin("NodeAffinity", NODE_AFFINITY, _always("node(s) didn't match Pod's node affinity/selector"), _ever),
-    Plugin("NodePorts", HOST_PORTS, _always("node(s) didn't have free ports for the requested pod ports"), _never),
-    Plugin(FIT, RESOURCES, _lacks, _never),
-    Plugin("NodeVolumeLimits", CSI_DRIVERS, _always("node(s) did not have the CSI driver of a volume"), _ever),
-    Plugin("NodeVolumeLimits", ATTACH_LIMITS, _always("node(s) exceed max volume count"), _never),
-    Plugin("VolumeBinding", VOLUMES, _volume, lambda rejected: rejected.cause not in _IN_USE),
-    Plugin("PodTopologySpread", SPREAD, _mismatch, _lacks_label),
+    Plugin("NodeUnschedulable", Predicate("cordoned", _cordoned), "node(s) were unschedulable", lasting=True),
+    Plugin("TaintToleration", TAINTS, "node(s) had untolerated taint(s)", lasting=True),
+    Plugin("NodeAffinity", NODE_AFFINITY, "node(s) didn't match Pod's node affinity/selector", lasting=True),
+    Plugin("NodePorts", HOST_PORTS, "node(s) didn't have free ports for the requested pod ports"),
+    Plugin(FIT, RESOURCES, ""),  # `_lacking` names each resource
+    Plugin("NodeVolumeLimits", CSI_DRIVERS, "node(s) did not have the CSI driver of a volume", lasting=True),
+    Plugin("NodeVolumeLimits", ATTACH_LIMITS, "node(s) exceed max volume count"),
+    Plugin("VolumeBinding", VOLUMES, _NO_VOLUME_TO_BIND, lasting=True, by_cause=_VOLUME_CAUSES),
+    Plugin("PodTopologySpread", SPREAD, _MISMATCH, by_cause=_SPREAD_CAUSES),
     Plugin(
         "InterPodAffinity",
         Predicate("affinity", _pod_affinity),
-        _always("node(s) didn't match pod affinity rules"),
-        _ever,
+        "node(s) didn't match pod affinity rules",
+        lasting=True,
     ),
-    Plugin("InterPodAffinity", ANTI_AFFINITY, _anti_affinity_message, _never),
-    Plugin("NodeDeclaredFeatures", NODE_FEATURES, _always("node(s) didn't match Pod's required features"), _ever),
+    Plugin(
+        "InterPodAffinity",
+        ANTI_AFFINITY,
+        "node(s) didn't satisfy existing pods anti-affinity rules",
+        by_cause={FilterCause.OWN_ANTI_AFFINITY: ("node(s) didn't match pod anti-affinity rules", False)},
+    ),
+    Plugin("NodeDeclaredFeatures", NODE_FEATURES, "node(s) didn't match Pod's required features", lasting=True),
 )
 
 
@@ -180,8 +156,9 @@ def diagnose(pod: Pod, standing: SchedulerOccupancy, *, among: Mask) -> Diagnosi
         for closure in plugin.predicate.closures(pod, standing):
             closed = found.open & closure.rows
             if closed.any():
-                found.reasons[plugin.says(closure)] += int(np.count_nonzero(closed))
-                found.close(closed, plugin.name, lasting=plugin.lasting(closure))
+                says, lasting = plugin.by_cause.get(closure.cause, (plugin.says, plugin.lasting))
+                found.reasons[says] += int(np.count_nonzero(closed))
+                found.close(closed, plugin.name, lasting=lasting)
     return found
 
 
@@ -191,7 +168,7 @@ def _lacking(pod: Pod, standing: SchedulerOccupancy, found: Diagnosis) -> None:
     for closure in RESOURCES.closures(pod, standing):
         closed = left & closure.rows
         if closed.any():
-            found.reasons[_lacks(closure)] += int(np.count_nonzero(closed))
+            found.reasons[insufficient_message(closure.lacks or closure.reason)] += int(np.count_nonzero(closed))
             found.close(closed, FIT, lasting=closure.lacks.startswith(COUNTED))  # nothing preempts for devices
     for name, amount in pod.requests.amounts.items():
         if name != PODS and not found.open.all():

@@ -257,10 +257,6 @@ class Queue:
         else:
             self._push(waiting, Pool.ERRORS, waiting.backoff_ends)
 
-    def update(self, info: PodInfo) -> None:
-        """Replace a queued pod's state without requeuing it. Use `happened_to` to requeue it."""
-        self._all[info.uid].info = info
-
     def happened(self, event: Event, now: float) -> None:
         """Requeue the pods that an event may help (`MoveAllToActiveOrBackoffQueue`)."""
         found: dict[str, QueuedPodInfo] = {}
@@ -301,18 +297,6 @@ class Queue:
                 self._activate(first)
         while (sleeper := self._first(Pool.ASLEEP)) is not None and sleeper.sleep_ends <= now:
             self._requeue(sleeper, now)
-
-    @property
-    def busy(self) -> bool:
-        """Whether the active or the back-off queue holds a pod."""
-        return self._first(Pool.ACTIVE) is not None or self._first(Pool.BACKOFF) is not None
-
-    def next_at(self) -> float | None:
-        """Return the next time at which `pass_time` has work to do."""
-        backing_off = [self._first(pool) for pool in (Pool.BACKOFF, Pool.ERRORS)]
-        times = [waiting.backoff_ends + _WINDOW for waiting in backing_off if waiting is not None]
-        sleeper = self._first(Pool.ASLEEP)
-        return min([*times, *(() if sleeper is None else (sleeper.sleep_ends,))], default=None)
 
     def _requeue(self, waiting: QueuedPodInfo, now: float) -> None:
         self._leave(waiting)

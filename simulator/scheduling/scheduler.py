@@ -33,8 +33,8 @@ class KubeScheduler:
     It has one profile, `name`, and its `percentageOfNodesToScore` is 100, or 1 with `samples`. With `packs`, it
     scores by `MostAllocated`.
 
-    It tracks changes by itself but schedules only in `step`: call that after any change, and when the clock reaches
-    `next_at`. Only extender calls take virtual time. All randomness comes from `seed`.
+    It tracks changes by itself but schedules only in `step`: call that after any change, and as time passes.
+    Only extender calls take virtual time. All randomness comes from `seed`.
     """
 
     def __init__(  # noqa: PLR0913  # its configuration
@@ -126,7 +126,7 @@ class KubeScheduler:
             self._queue.add(info, self._now)
             return
         before = waiting.info
-        self._queue.update(info)
+        waiting.info = info
         changed = info.pod.nominated_node != before.pod.nominated_node
         self._nominations.put(info, info.pod.nominated_node if changed else self._nominations.node_of(uid))
         self._queue.happened_to(
@@ -148,12 +148,6 @@ class KubeScheduler:
     @property
     def _now(self) -> float:
         return self._server.monotonic()
-
-    def next_at(self) -> float | None:
-        """Return the monotonic time of the next timed work, such as the end of a back-off or a queue flush."""
-        if self._free_at > self._now and self._queue.busy:
-            return self._free_at
-        return self._queue.next_at()
 
     def busy_for(self) -> float:
         """Return how many more seconds the scheduler is blocked on extender calls."""
@@ -301,9 +295,7 @@ class KubeScheduler:
             raw = writer.require(PODS, key_of(victim.raw))
             if "deletionTimestamp" in raw["metadata"]:
                 continue
-            said = {"reason": PREEMPTED, "message": why}
-            status = with_condition(raw.get("status") or {}, "DisruptionTarget", "True", at=writer.clock.now(), **said)
-            writer.store.replace(PODS, raw | {"status": status})
+            writer.set_condition(raw, "DisruptionTarget", "True", reason=PREEMPTED, message=why)
             writer.delete(PODS, key_of(raw), DeleteOptions())
 
 

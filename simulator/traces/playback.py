@@ -12,6 +12,7 @@ from typing import Final
 
 from policies.values.pods import MOVE_FOR_LOAD
 from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw, merged
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.services import SolvePace, policy_file
@@ -42,7 +43,8 @@ class TracePlayback:
         room = _amounts(trace.node_milli_cpu, trace.node_memory_bytes)
         status = {"status": {"allocatable": room, "capacity": room}}
         server.put(*(merged(node(f"node-{at}"), status) for at in range(trace.nodes)))
-        server.put(*map(_priority_class, sorted({workload.priority for workload in trace.workloads})))
+        priorities = sorted({workload.priority for workload in trace.workloads})
+        server.put(*(manifest("priorityclasses", name=f"p{value}") | {"value": value} for value in priorities))
         for workload in trace.workloads:
             clock.call_after(workload.arrival, partial(self._arrive, workload))
             clock.call_after(workload.departure, partial(server.remove, "replicasets", workload.name))
@@ -97,8 +99,3 @@ def _rare_collections() -> Iterator[None]:
 
 def _amounts(milli_cpu: int, memory_bytes: int) -> Raw:
     return {"cpu": f"{milli_cpu}m", "memory": str(memory_bytes)}
-
-
-def _priority_class(value: int) -> Raw:
-    head: Raw = {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass"}
-    return head | {"metadata": {"name": f"p{value}"}, "value": value}

@@ -141,9 +141,7 @@ def test_gaps_repeat_the_nearest_earlier_sample():
 @pytest.mark.parametrize(
     ("changes", "message"),
     [
-        ({"movable": np.ones(3, bool)}, r"movable: expected the shape \(2,\), got \(3,\)"),
         ({"start": 0}, "start: expected a slot from 1 to 12, got 0"),
-        ({"node": np.array([0, 2])}, "node: expected 0 to 1, got 0 to 2"),
         ({"cores": (10, 0)}, "allocatable: expected CPU on every node"),
     ],
 )

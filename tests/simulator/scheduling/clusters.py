@@ -27,8 +27,6 @@ def run(scheduler: KubeScheduler, clock: ManualClock, seconds: float) -> None:
     """Let time pass with every turn that is due."""
     end = clock.monotonic() + seconds
     scheduler.step()
-    while (due := scheduler.next_at()) is not None and due <= end:
-        clock.advance(due - clock.monotonic())
+    while (left := end - clock.monotonic()) > 0:
+        clock.advance(min(left, 0.5))
         scheduler.step()
-    clock.advance(end - clock.monotonic())
-    scheduler.step()
