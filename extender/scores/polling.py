@@ -287,9 +287,9 @@ def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources
         policy = opening.policy
         if policy.signals.source != "prometheus":
             return _with_slacks(open_load(policy, opening.inventory, api=api, clock=opening.clock, past=past), opening)
-        # A policy that measures no resource, as when it only makes plans, needs no reader process.
-        open_reader = SubprocessSignalReader if policy.signals.resources else open_signals
-        return _with_slacks(open_reader(policy, opening.inventory), opening)
+        if not policy.signals.resources:  # as when it only makes plans; no reader process is needed then
+            return _with_slacks(open_signals(policy, opening.inventory), opening)
+        return _with_slacks(SubprocessSignalReader(policy, opening.inventory), opening)
 
     return open_sources
 
