@@ -294,7 +294,7 @@ e2e-karpenter: $(INSTALLED) debian-packages build-control-plane ## run the drain
 .PHONY: e2e-evictors
 e2e-evictors: $(INSTALLED) debian-packages build-control-plane ## run VPA, kubernetes-sigs/descheduler and Ansible with and without Bayplan (15 min, and 3 to build them)
 	$(BIN)/python -m controlplane.evictors
-	$(PYTEST_SIDE_BY_SIDE) -m 'e2e and evictors' tests/e2e/test_drains_evictors.py
+	$(PYTEST_SIDE_BY_SIDE) -m 'e2e and evictors' tests/e2e/test_drains_evictors.py tests/e2e/test_simulated_peer.py
 
 .PHONY: e2e-rollouts
 e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests with Argo Rollouts (2 min, and 5 to build it)
