@@ -28,6 +28,10 @@ TRIED: Final = {
         PeerSettings(low=70, high=90, per_node=3),
         PeerSettings(low=10, high=20, deviation=True, per_node=3),
         PeerSettings(low=60, high=80, per_node=3, minutes=5),
+        PeerSettings(low=80, high=95, per_node=3),
+        PeerSettings(low=70, high=90, per_node=3, minutes=5),
+        PeerSettings(low=70, high=90, per_node=6, minutes=5),
+        PeerSettings(low=60, high=80, per_node=6, minutes=5),
     )
 }
 
