@@ -1,6 +1,6 @@
 # Mutants that change no behaviour, by function and change as a run prints them. The reasons are model-labelled.
 descheduler/plans/execution/guard.py::GuardedEvictor._halted:
-  "candidate = Candidate(pod=pod, [-node=pod.node or '',-]{+node=pod.node,+} rule=rule_of(self.guard.plan), reason='') refusal":
+  "candidate = Candidate(pod=pod, [-node=pod.node or '',-]{+node=pod.node,+} rule=purpose_of(self.guard.plan.trigger).name, reason='') refusal":
     A plan's victim always has a node.
 policies/drains/holds.py::_after_leaving:
   "min(context.now, *(pod.ready_since or [-0.0-]{+1.0+} for pod in":
@@ -8,9 +8,6 @@ policies/drains/holds.py::_after_leaving:
 policies/drains/holds.py::_failures:
   "state.context new = [-context.cluster.pods.get(hold.replacement_uid or '')-]{+context.cluster.pods.get(hold.replacement_uid)+} workload = _workload(hold,":
     No pod has either UID.
-policies/drains/holds.py::why_waiting:
-  "if sibling.detached is [-None and sibling is not pod)-]{+None)+} if sum(map(is_steady, attached))":
-    It is called only for a detached pod, which the first condition leaves out.
 policies/surge/replacement.py::_stands_by:
   "and (condition.since or [-0.0)-]{+1.0)+} <= first_status for":
     Both times are in 1970, before any pod's start.

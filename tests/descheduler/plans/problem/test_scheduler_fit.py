@@ -20,8 +20,9 @@ from policies.values.cluster import Taint
 from policies.values.pods import Owner
 from policies.values.resources import Resources
 from sources.kube.custom_resources import decode_plan, encode_plan
+from sources.kube.decode.devices import decode_class
 from sources.kube.decode.fields import rfc3339
-from sources.kube.decode.objects import decode_device_class, decode_node
+from sources.kube.decode.objects import decode_node
 from sources.kube.decode.pods import decode_pod
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot
@@ -141,7 +142,7 @@ def test_pod_that_holds_a_device_through_an_extended_resource_stays():
 
 @pytest.mark.parametrize("resource", [GPU, "deviceclass.resource.kubernetes.io/gpu"])
 def test_pending_pod_that_only_dra_serves_is_left_to_the_scheduler(resource):
-    served = decode_device_class({"metadata": {"name": "gpu"}, "spec": {"extendedResourceName": GPU}})
+    served = decode_class({"metadata": {"name": "gpu"}, "spec": {"extendedResourceName": GPU}}).resources
     cluster = make_cluster(NODES, [asking(resource, node=None)], dra_resources=frozenset(served))
 
     for built in (problem(cluster), problem(masked(cluster)), problem(cluster, ignored_resources=(GPU,))):
