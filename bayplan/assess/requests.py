@@ -50,7 +50,8 @@ class RequestAdvice:
 
     def of(self, pods: Sequence[Pod], usage: Mapping[str, Usage]) -> Iterator[str]:
         """Yield the advice for each resource of which a workload's pods should request more."""
-        workload, kind = self._workloads.name_of(str(pods[0])), self._workloads.ref_of(pods[0]).kind
+        workload = self._workloads.name_of(str(pods[0]))
+        kind = self._workloads.ref_of(pods[0]).kind
         for resource, used in usage.items():
             causes = self._causes.get((workload, resource))
             if not causes or used.peak is None or used.peak <= used.request:

@@ -472,7 +472,7 @@ def await_reservation(
     """Wait briefly until every live replica knows a record's reservation, so that the replacement is not there first.
 
     Return whether it had to wait. A missing acknowledgement does not stop the move here: the extender keeps any pod off
-    overloaded nodes.
+    overloaded nodes. `pause` sleeps, and returns True if the process is stopping.
     """
     if record.reserved_for is None:
         return False

@@ -11,13 +11,14 @@ from threading import Event
 from typing import Final
 
 from descheduler.cycle.cycle import Cycle
-from descheduler.process.leader_election import LEASE, Elector
+from descheduler.process.leader_election import Elector
 from descheduler.records.store import RecordStore
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.metrics import Metrics
 from policies.model.loading import LoadedPolicy
 from policies.values.status import CauseKind
 from sources.crashes import is_outage
+from sources.kube.listing import LEADER
 from sources.runtime import Clock, Health
 
 _LOG: Final = logging.getLogger("descheduler.running")
@@ -138,7 +139,7 @@ class CycleRunner:
             if loaded.policy.enrols:
                 self.cycle.enrolment.fail_open()
             holder = self.elector.other or "an unknown process"
-            raise NotLeading(f"the lease {LEASE} is held by {holder}")
+            raise NotLeading(f"the lease {LEADER} is held by {holder}")
         result = self._run(loaded, surge_wait=_SURGE_WAIT)
         self.record_store.see_settled(self.cycle.settle, stop=self.stop)
         return result

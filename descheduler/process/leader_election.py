@@ -19,11 +19,11 @@ from sources.kube import api
 from sources.kube.api import ApiError, Conflict, KubeApi
 from sources.kube.decode.fields import rfc3339
 from sources.kube.leases import leases_path
+from sources.kube.listing import LEADER
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.elector")
 
-LEASE: Final = "bayplan-descheduler"
 _DURATION: Final = 15.0  # seconds that other processes wait before they take over an unchanged Lease
 _DEADLINE: Final = 10.0  # seconds for which one renewal lets this process lead; it must be less than the duration
 _RETRY: Final = 2.0  # seconds between attempts to acquire or renew; an idle leader renews after half of the deadline
@@ -87,13 +87,13 @@ class Elector:
             except ApiError as error:
                 lost_race = isinstance(error, Conflict) and not before  # replicas start at the same moment
                 if not lost_race and str(error) != str(self.trouble):
-                    _LOG.warning("the lease %s could not be renewed: %s", LEASE, error)
+                    _LOG.warning("the lease %s could not be renewed: %s", LEADER, error)
                 self.trouble = error
             else:
                 self.trouble = None
             after = self.leads()
         if before is not after:
-            _LOG.info("leadership %s", "acquired" if after else "lost", extra={"lease": LEASE})
+            _LOG.info("leadership %s", "acquired" if after else "lost", extra={"lease": LEADER})
         return after
 
     def run(self, stop: threading.Event) -> None:
@@ -128,7 +128,7 @@ class Elector:
                 if lease is not None and self._is_ours(lease):
                     self._write(lease, holder="")
             except ApiError as error:
-                _LOG.warning("the lease %s could not be released and will expire: %s", LEASE, error)
+                _LOG.warning("the lease %s could not be released and will expire: %s", LEADER, error)
 
     def _pace(self) -> float:
         return _RETRY * (1.0 + 0.2 * self._rng.random())
@@ -168,7 +168,7 @@ class Elector:
 
     def _read(self) -> dict[str, Any] | None:
         try:
-            return self._api.request("GET", leases_path(self._namespace, LEASE), timeout=_RETRY).body
+            return self._api.request("GET", leases_path(self._namespace, LEADER), timeout=_RETRY).body
         except api.NotFound:
             return None
 
@@ -176,14 +176,14 @@ class Elector:
         body = {
             "apiVersion": "coordination.k8s.io/v1",
             "kind": "Lease",
-            "metadata": {"namespace": self._namespace, "name": LEASE},
+            "metadata": {"namespace": self._namespace, "name": LEADER},
             "spec": self._spec({}, holder=self._holder),
         }
         self._api.request("POST", leases_path(self._namespace), body=body, timeout=_RETRY)
 
     def _write(self, lease: Mapping[str, Any], *, holder: str) -> None:
         body = dict(lease) | {"spec": self._spec(lease.get("spec", {}), holder=holder)}
-        self._api.request("PUT", leases_path(self._namespace, LEASE), body=body, timeout=_RETRY)
+        self._api.request("PUT", leases_path(self._namespace, LEADER), body=body, timeout=_RETRY)
 
     def _spec(self, old: Mapping[str, Any], *, holder: str) -> dict[str, Any]:
         now = rfc3339(self._clock.now())

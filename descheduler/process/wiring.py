@@ -138,6 +138,7 @@ class Wiring:
                 clock=setting.clock,
                 prefix=lambda: heartbeat_prefix(setting.policy.current.policy),
             ),
+            # Another writer, or the cycles would settle a record whose eviction a plan is about to request.
             record_store=self._record_store(writer=f"{setting.holder}/plan"),
             events=self._event_writer(watch),
             reporter=Reporter(setting.api, namespace=setting.namespace),

@@ -118,13 +118,15 @@ class Remedies:
         if (ref := context.cluster.workload_of.get(pod.uid)) is None:
             return [None]
         lines: list[str | None] = []
-        surging, enabled = pod, with_surge(context, enabled=True)
+        surging = pod
+        enabled = with_surge(context, enabled=True)
         if is_single_worker(as_candidate(pod), enabled):
             lines.append(f"{opt_in_command(pod, context.cluster, SURGE)}  # {IF_TWO_MAY_RUN}")
             surging = opted_in(pod, SURGE)
             if _has_no_downtime(surging, context):
                 return lines
-        lines += [] if context.policy.eviction.surge.enabled else ["set eviction.surge.enabled to true"]
+        if not context.policy.eviction.surge.enabled:
+            lines.append("set eviction.surge.enabled to true")
         if _has_no_downtime(surging, enabled):
             return lines
         if _has_no_downtime(surging, with_surge(enabled, without_probe=True)):

@@ -17,7 +17,8 @@ from policies.values.work_signs import WORDS_WITHOUT_PROBE, WORK_WORDS
 
 def why_no_service(pod: Pod, cluster: Cluster) -> str | None:
     """Return None if a Service selects a pod. In a file without Services, a readiness probe stands in for one."""
-    if has_probe(pod, cluster) if cluster.services is None else selecting(pod, cluster.services):
+    has_service = has_probe(pod, cluster) if cluster.services is None else bool(selecting(pod, cluster.services))
+    if has_service:
         return None
     if SERVICES in cluster.unreadable:
         return "it is not known whether a Service selects it"
@@ -32,7 +33,10 @@ def why_no_server(pod: Pod, cluster: Cluster) -> str | None:
 
 
 def has_probe(pod: Pod, cluster: Cluster, *, everywhere: bool = False) -> bool:
-    """Return whether a pod's template has a readiness probe or gate, or one `everywhere` that it may serve."""
+    """Return whether a pod's template has a readiness probe or gate.
+
+    With `everywhere`, every container that may serve requests must be covered.
+    """
     template = cluster.templates.get(pod.owner.uid) if pod.owner else None
     return template is not None and template.probed and not (everywhere and template.may_serve_unprobed)
 
