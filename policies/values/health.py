@@ -42,6 +42,7 @@ class PodHealth:
 
     `state` is `status.reason`, such as `Evicted`. `conditions` are kept only while the pod is not Ready.
     `partly_ready` means that one of its main containers is ready nonetheless, as when only a sidecar crashes.
+    A proxy such as `istio-proxy` does not count.
     """
 
     state: str = ""

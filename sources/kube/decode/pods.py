@@ -456,11 +456,12 @@ def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
     ]
     if ready:
         return _WHILE_READY.of(containers)
+    working = {container.get("name") for container in status.get("containerStatuses") or () if container.get("ready")}
     return PodHealth(
         state=intern(status.get("reason") or ""),
         containers=_containers(containers),
         conditions=tuple(map(_condition, status.get("conditions") or ())),
-        partly_ready=any(container.get("ready") for container in status.get("containerStatuses") or ()),
+        partly_ready=bool(working - CLIENT_SIDECARS),
     )
 
 

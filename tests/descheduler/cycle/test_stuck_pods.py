@@ -46,6 +46,7 @@ SIDECAR = {"name": "sidecar", **CRASHING}
         pytest.param([WORKING], [SIDECAR], "false", False, id="a native sidecar crashes"),
         pytest.param([WORKING], [SIDECAR], "true", True, id="the owner has opted in"),
         pytest.param([{"name": "main", **CRASHING}], [WORKING], "false", True, id="only a native sidecar works"),
+        pytest.param([SIDECAR, WORKING | {"name": "istio-proxy"}], [], "false", True, id="only a mesh's proxy works"),
     ],
 )
 def test_a_restart_ends_no_container_that_works(containers, sidecars, opt_in, is_restarted):
