@@ -12,7 +12,7 @@ from enum import Enum, auto
 from policies.eviction.checks.pod import veto_since_decision
 from policies.values.evictions import CLOCKS_APART, SETTLES_AFTER, EvictionRecord
 from policies.values.formatting import format_count
-from policies.values.pods import Phase, Pod
+from policies.values.pods import MOVE_FOR_LOAD, Phase, Pod
 from policies.values.steering import STEERED_TO
 from policies.values.surges import Cause, Detachment
 
@@ -26,7 +26,8 @@ class ReplicaSetState:
 
     `members` are that ReplicaSet's live pods, and `surging` its other detached pods. `wanted` is None if it could not
     be read. The same goes for `size`, the whole workload's replicas. `ready` counts the attached Ready pods of all
-    revisions, of which a rollout keeps `least`. `final` means that nobody will try again.
+    revisions, of which a rollout keeps `least`. `opt_in` is the workload's `move-for-load` annotation. `final` means
+    that nobody will try again.
     """
 
     old: Pod
@@ -37,6 +38,7 @@ class ReplicaSetState:
     size: int | None = None
     ready: int = 0
     least: int = 0
+    opt_in: str = ""
     final: bool = False
 
     @property
@@ -118,7 +120,9 @@ def _next_safe_step(
     if new is None or state.wanted == 0 or settled.surplus <= 0:
         return Step(Verb.ATTACH)
     step = _choose_eviction(settled, new, record)
-    if is_idle is not None and (worker := _worker_at_risk(step, settled, record)) and not is_idle(worker, state.now):
+    worker = _worker_at_risk(step, settled, record)
+    is_protected = worker is not None and worker.annotations.get(MOVE_FOR_LOAD, state.opt_in) != "true"
+    if worker and is_protected and is_idle is not None and not is_idle(worker, state.now):
         step = Step(Verb.WAIT, f"{worker.name} may have taken a task, and is not yet measured to be idle")
     if step.verb is not Verb.WAIT and failed is not None:
         step = _without_eviction(settled, new, record, failed)

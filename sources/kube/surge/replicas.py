@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from policies.surge.undo import ReplicaSetState
-from policies.values.pods import Owner, Pod
+from policies.values.pods import MOVE_FOR_LOAD, Owner, Pod
 from policies.values.workload_kinds import REPLICA_SET, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, KubeApi
@@ -25,7 +25,7 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     name = _replica_set_name(pod, detached)
     if name is None:
         return ReplicaSetState(old=pod, now=now)
-    size, least = _read_size(api, pod, name)
+    size, least, opt_in = _read_workload(api, pod, name)
     sets: Mapping[str, Any] = {}
     with suppress(Forbidden):
         sets = named(kind, name, pod.namespace).read(api).values
@@ -45,17 +45,19 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
         size=size,
         ready=sum(other.ready and other.detached is None for other in others),
         least=least,
+        opt_in=opt_in,
     )
 
 
-def _read_size(api: KubeApi, pod: Pod, replica_set: str) -> tuple[int | None, int]:
-    """Return a workload's replicas, and how many of them a rollout keeps Ready."""
+def _read_workload(api: KubeApi, pod: Pod, replica_set: str) -> tuple[int | None, int, str]:
+    """Return a workload's replicas, how many of them a rollout keeps Ready, and its `move-for-load` annotation."""
     path = kind_by_hash(pod.labels).path(pod.namespace)
     name = replica_set.rpartition("-")[0]
     with suppress(ApiError, MalformedObject):  # an undo must work while the workload cannot be read
         for raw in listing.list_raw(api, path, select={"fieldSelector": f"metadata.name={name}"}).items:
-            return decode_checked(_decode_size, raw)
-    return None, 0
+            size, least = decode_checked(_decode_size, raw)
+            return size, least, (raw["metadata"].get("annotations") or {}).get(MOVE_FOR_LOAD, "")
+    return None, 0, ""
 
 
 def _decode_size(raw: _Raw) -> tuple[int, int]:

@@ -195,6 +195,17 @@ def test_a_rollback_for_any_other_cause_waits_for_the_task_of_the_replacement():
         assert shop.until(lambda: pod_names(shop, "worker") == [original], 420)
 
 
+def test_the_opt_in_ends_the_wait_of_a_rollback():
+    with RecommendedShop(nodes=2) as shop:
+        original = start_moving_idle_worker(shop)
+        shop.uses("worker", BUSY)
+        assert shop.until(lambda: "may have taken a task" in shop.records()[0].surge.message, 780)
+
+        opt_in(shop, "worker")
+
+        assert shop.until(lambda: pod_names(shop, "worker") == [original], 120)
+
+
 def test_a_rollback_waits_for_a_task_that_outlasts_the_deadline():
     with RecommendedShop(nodes=2) as shop:
         original = start_moving_idle_worker(shop)
