@@ -40,10 +40,12 @@ from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord
+from policies.values.node_groups import is_in_node_group
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.recent_cpu import RecentCpu, assume_steady, summarise_cpu
 from policies.values.resources import CPU, MEMORY
+from policies.values.scale_ups import cluster_autoscaler_namespaces
 from policies.values.sightings import Sightings
 from policies.values.signals import Traces
 from policies.values.status import State
@@ -201,6 +203,7 @@ class LiveInputs(LiveSources):
             self.missing["anti-affinity"] = "only the descheduler sees the terms of unrelated pods on other nodes"
         if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
             self._objects.read([ObjectQuery(listing.NODES)])
+        self._read_local_data(nodes)
         owners = {ref for pod in pods for ref in controller_refs(pod)}
         cluster = self._enrolled(pods)
         taken = time.monotonic()
@@ -293,6 +296,13 @@ class LiveInputs(LiveSources):
         policy = self.loaded.policy
         if may_stop_cluster(eviction_context(cluster, policy, self.records, self.namespace, measured=())):
             self._read_all_workloads()
+
+    def _read_local_data(self, nodes: Container[str]) -> None:
+        """List all volumes and claims if the safety check `idle-data` may need them."""
+        cluster = self._objects.cluster()
+        in_group = any(is_in_node_group(node) for name, node in cluster.nodes.items() if name in nodes)
+        if in_group or cluster_autoscaler_namespaces(cluster):
+            self._objects.read(map(ObjectQuery, (listing.CLAIMS, listing.VOLUMES)))
 
     def _read_all_workloads(self) -> None:
         """A neighbour whose workload is known is judged in full. Without its Services, it would pass for a worker."""
