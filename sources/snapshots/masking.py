@@ -35,6 +35,7 @@ from policies.values.evictions import REQUEST_PREFIX
 from policies.values.gateways import GATEWAYS
 from policies.values.handover import NODE_POOL, OWN_LABEL
 from policies.values.health import STANDARD_CONDITIONS
+from policies.values.node_groups import GROUP_SIGNS, NO_CLOUD
 from policies.values.node_sizes import ACCELERATOR_LABELS, is_accelerator
 from policies.values.pods import (
     CHECKPOINTS,
@@ -137,6 +138,8 @@ _WORDS: Final = frozenset(
         *FAILURE_DOMAINS,
         *OWN_LABEL,
         NODE_POOL,
+        *(sign.removesuffix("/") for sign in GROUP_SIGNS),
+        *NO_CLOUD,
         CLOSED_TAINT.key,
         *DRAIN_TAINTS,
         *DRAIN_PREFIXES,

@@ -10,6 +10,7 @@ from policies.model.loading import dump, load, load_preset
 from policies.model.presets import preset_names
 from policies.scope import workload_of
 from policies.values.cluster import Cluster
+from policies.values.node_groups import is_in_node_group
 from policies.values.services import selecting
 from simulator.clock import ManualClock
 from simulator.kube.encoding import encode_pod
@@ -23,7 +24,7 @@ from sources.kube.listing import list_cluster
 from sources.recordings.format import apply_change, change_between, for_recording
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, dump_snapshot, snapshot_of
-from tests.builders import NOW, make_cluster, make_pod
+from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.copies.cluster import SHOP, WITHOUT_EVENING, Load, decisions, full_snapshot
 from tests.copies.fields import Filler, differences, set_fields
 from tests.depth import depth
@@ -182,6 +183,22 @@ def test_what_makes_a_move_safe_is_kept(copy):
         return served, alike, annotations, [(pod.floating_tag, pod.host_network) for pod in pods]
 
     assert facts(copy(full_snapshot(0)).cluster) == facts(full_snapshot(0).cluster)
+
+
+@pytest.mark.parametrize(
+    ("labels", "in_group"),
+    [
+        ({"eks.amazonaws.com/nodegroup": "apps"}, True),
+        ({"node.kubernetes.io/instance-type": "m7g.large"}, True),
+        ({"node.kubernetes.io/instance-type": "k3s"}, False),
+    ],
+)
+def test_a_masked_node_shows_whether_an_autoscaler_may_remove_it(labels, in_group):
+    snapshot = Snapshot(cluster=make_cluster(nodes=[make_node("n1", labels=labels)]))
+
+    (masked,) = mask(snapshot, salt="salt").cluster.nodes.values()
+
+    assert is_in_node_group(masked) == in_group
 
 
 @pytest.mark.parametrize("copy", [saved, partial(mask, salt="salt")], ids=["saved", "masked"])
