@@ -32,7 +32,7 @@ _LIMITS: Final = {
 }
 _LOAD_RULE: Final = "buoyancy"
 _ALWAYS: Final = (
-    ("single replicas", "a Deployment's replacement starts first; otherwise the last Ready replica stays"),
+    ("single replicas", "a workload's last Ready replica stays"),
     ("Jobs, new pods", "running pods of Jobs stay, and so do pods that became Ready less than 5m ago"),
     ("kube-system, monitoring", "their pods stay, as they are in eviction.protectedNamespaces"),
     ("annotation evict", 'only "true" counts, and it lifts only local-storage, claims and ready-floor'),

@@ -29,6 +29,7 @@ _FOR_CONSOLIDATION: Final = (
     f"Write the chart's values: {_WRITE_VALUES}",
     f"Add the policy to the chart's values: {_ADD_TO_VALUES}",
     "Consolidation must choose the new pods' nodes, so use the layout webhook, control-plane-host or service.",
+    "In the layout webhook, it also needs eviction.surge.enabled and eviction.onlySafeMoves in the policy.",
     "To empty nodes, set plan.consolidation.mode: enforce in the policy.",
     "In the values, set consolidation.enabled: true, and list namespaces under `enforce`.",
 )

@@ -344,6 +344,8 @@ def test_packing_becomes_consolidation_with_all_its_restrictions():
     assert {"kube-system", "db"} <= {*policy.eviction.protected_namespaces}
     for text in (f"done otherwise {HIGH}:", "the layout webhook", "StatefulSets:", "consolidation.enabled: true"):
         assert text in report
+    assert "eviction.surge.enabled and eviction.onlySafeMoves" in report  # or no pod would move in that layout
+    assert "replacement starts first" not in report
 
 
 def test_packing_and_other_plugins_share_a_limit():
