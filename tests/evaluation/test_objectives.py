@@ -5,10 +5,13 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from evaluation.experiments import load
+from evaluation.objectives import peer_settings
 from evaluation.objectives.playing import play
-from evaluation.objectives.runs import policy_of
+from evaluation.objectives.runs import PEER_SEARCH, STUDY, policy_of
 from evaluation.objectives.world import World, draw_world, with_workers
 from evaluation.recorded.clusters import ClusterKind
+from evaluation.recorded.traces import TRACES
 from tests.evaluation.recorded_load import hot_node, waves
 
 
@@ -86,3 +89,19 @@ def test_busy_workers_stay_on_an_overloaded_node():
     )
 
     assert (servers["replacements"], workers["replacements"]) == (1, 0)
+
+
+@pytest.mark.parametrize("arm", peer_settings.BEST)
+def test_the_peer_has_the_best_settings_of_the_stored_search(arm):
+    search = load(PEER_SEARCH)
+
+    assert not search.remaining
+    assert peer_settings.BEST[arm] == {trace: peer_settings.best(search, arm=arm, trace=trace) for trace in TRACES}
+
+
+def test_the_search_uses_no_published_seed():
+    published = {
+        run.seed for experiment in STUDY.experiments if experiment is not PEER_SEARCH for run in experiment.runs
+    }
+
+    assert published.isdisjoint(run.seed for run in PEER_SEARCH.runs)

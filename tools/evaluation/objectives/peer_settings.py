@@ -1,6 +1,7 @@
 """The settings of kubernetes-sigs/descheduler that are tried, and how the best is chosen for each trace."""
 
 from collections.abc import Iterator
+from itertools import product
 from statistics import fmean
 from typing import Final
 
@@ -34,18 +35,31 @@ TRIED: Final = {
         PeerSettings(low=60, high=80, per_node=6, minutes=5),
     )
 }
+# By arm and trace, what `best` finds in the stored search.
+BEST: Final = {
+    "peer": {
+        "google": PeerSettings(low=60, high=80, per_node=3, minutes=5),
+        "bitbrains": PeerSettings(low=60, high=80, per_node=3, minutes=5),
+        "planetlab": PeerSettings(low=70, high=90, per_node=3, minutes=5),
+    },
+    "peer-overload": {
+        "google": PeerSettings(low=70, high=90, per_node=3, minutes=5),
+        "bitbrains": PeerSettings(low=80, high=95, per_node=3),
+        "planetlab": PeerSettings(low=70, high=90, per_node=3, minutes=5),
+    },
+}
+
+
+def best(search: ResultSet, *, arm: str, trace: str) -> PeerSettings:
+    """Return the settings with the least time above objectives, or for `peer-overload` on overloaded nodes."""
+    figure = _overloaded if arm == "peer-overload" else _missed
+    return TRIED[min(TRIED, key=lambda name: figure(search.where(trace=trace, peer=name)))]
 
 
 def search_table(search: ResultSet) -> str:
-    """Return the means of each setting on each trace, best first."""
+    """Return the means of each setting on each trace."""
     head = ["trace", "settings", "runs", "time above objective, %", "time on overloaded nodes, %", "moves"]
     return pages.table(head, _rows(search))
-
-
-def ranked(search: ResultSet, trace: str) -> list[str]:
-    """Return the settings that have run on a trace, the one with the least time above objectives first."""
-    runs = {name: search.where(trace=trace, peer=name) for name in TRIED}
-    return sorted((name for name in TRIED if runs[name]), key=lambda name: _missed(runs[name]))
 
 
 def _missed(runs: ResultSet) -> float:
@@ -53,9 +67,12 @@ def _missed(runs: ResultSet) -> float:
     return fmean(runs.values("missed") + runs.values("others_missed"))
 
 
+def _overloaded(runs: ResultSet) -> float:
+    return fmean(runs.values("hot_pod_time"))
+
+
 def _rows(search: ResultSet) -> Iterator[list[object]]:
-    for trace, title in TRACES.items():
-        for name in ranked(search, trace):
-            runs = search.where(trace=trace, peer=name)
-            means = (_missed(runs), fmean(runs.values("hot_pod_time")), fmean(runs.values("moves")))
-            yield [title, name, len(runs), *(f"{mean:.1f}" for mean in means)]
+    for trace, name in product(TRACES, TRIED):
+        if runs := search.where(trace=trace, peer=name):
+            means = (_missed(runs), _overloaded(runs), fmean(runs.values("moves")))
+            yield [TRACES[trace], name, len(runs), *(f"{mean:.1f}" for mean in means)]

@@ -22,6 +22,8 @@ PRESET: Final = "recommended-v2"
 HOURS: Final = 12
 ARMS: Final = {
     "stock": "kube-scheduler alone",
+    "peer": "kubernetes-sigs/descheduler, tuned for latency",
+    "peer-overload": "kubernetes-sigs/descheduler, tuned for overload",
     "without": "Bayplan without objectives",
     "with": "Bayplan with objectives",
     "webhook": "the same, layout `webhook`",
@@ -29,6 +31,7 @@ ARMS: Final = {
 }
 _BASELINES: Final = ("stock", "without")
 _SEEDS: Final = range(3)
+_PEER_ROUNDS: Final = range(3)  # it picks pods at random, so each of its runs is repeated
 _SECONDS: Final = 150.0  # of processor time for a run with the services
 _PEER_SECONDS: Final = 12.0
 _COLUMNS: Final = {
@@ -43,20 +46,24 @@ _PEAK_ARMS: Final = ("stock", "with")
 
 
 def policy_of(arm: str) -> Policy:
-    """Return what the services run in an arm other than stock."""
+    """Return what the services run in one of Bayplan's arms."""
     policy = cpu_only(preset(PRESET))
     return by_webhook(policy) if arm == "webhook" else policy
 
 
 def measure(run: ExperimentRun) -> Figures:
-    """Play the `hours` of a `trace` in one `arm`, scaled to a `peak` in percent if that is given."""
+    """Play the `hours` of a `trace` in one `arm`, scaled to a `peak` in percent if that is given.
+
+    The arms of kubernetes-sigs/descheduler have their best settings for the trace, unless `peer` names others.
+    """
     arm, trace = str(run.settings["arm"]), load_trace(str(run.settings["trace"]))
     kind = replace(KINDS["16 nodes"], peak=float(run.settings.get("peak", _USUAL_PEAK)) / 100)
     world = draw_world(trace, seed=run.seed, hours=float(run.settings["hours"]), kind=kind)
     if arm == "workers":
         world = with_workers(world, seed=run.seed)
-    if arm == "peer":
-        return play(world, peer_settings.TRIED[str(run.settings["peer"])], declares=False, seed=run.seed)
+    if arm in peer_settings.BEST:
+        name = run.settings.get("peer", peer_settings.BEST[arm][str(run.settings["trace"])])
+        return play(world, peer_settings.TRIED[str(name)], declares=False, seed=run.seed)
     return play(world, None if arm == "stock" else policy_of(arm), declares=arm not in _BASELINES, seed=run.seed)
 
 
@@ -72,19 +79,32 @@ def _experiment(name: str, *arms: str, **settings: int) -> Experiment:
     return Experiment(name=name, runs=runs, measure=measure)
 
 
+def _peer_run(arm: str, trace: str, *, seed: int, **settings: str | int) -> ExperimentRun:
+    return ExperimentRun(
+        settings={"arm": arm, "hours": HOURS, "trace": trace, **settings}, seed=seed, cost=_PEER_SECONDS
+    )
+
+
+_PEER: Final = Experiment(
+    name="objectives-peer",
+    runs=[
+        _peer_run(arm, trace, seed=seed, peer=str(peer_settings.BEST[arm][trace]), round=number)
+        for seed, trace, arm, number in product(_SEEDS, TRACES, peer_settings.BEST, _PEER_ROUNDS)
+    ],
+    measure=measure,
+)
 _EXPERIMENTS: Final = (
+    _PEER,
     _experiment("objectives-baselines", *_BASELINES),
     _experiment("objectives-extender", "with"),
     _experiment("objectives-webhook", "webhook"),
     _experiment("objectives-workers", "workers"),
 )
 _AT_LOWER_PEAKS: Final = {peak: _experiment(f"objectives-peak-{peak}", *_PEAK_ARMS, peak=peak) for peak in _LOWER_PEAKS}
-_PEER_SEARCH: Final = Experiment(
+PEER_SEARCH: Final = Experiment(
     name="peer-search",
     runs=[
-        ExperimentRun(
-            settings={"arm": "peer", "hours": HOURS, "trace": trace, "peer": name}, seed=seed, cost=_PEER_SECONDS
-        )
+        _peer_run("peer", trace, seed=seed, peer=name)
         for seed, trace, name in product(peer_settings.SEEDS, TRACES, peer_settings.TRIED)
     ],
     measure=measure,
@@ -102,7 +122,8 @@ def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         "objectives": pages.table(["", *_COLUMNS.values()], _by_arm(runs)),
         "objectives-peaks": pages.table(peaks_head, _by_peak(runs_by_peak)),
         "objectives-traces": pages.table(details_head, _by_trace(runs_by_peak)),
-        "peer-search": peer_settings.search_table(results[_PEER_SEARCH.name].whole()),
+        "peer-search": peer_settings.search_table(results[PEER_SEARCH.name].whole()),
+        "peer-rounds": pages.table(["", "round", *_COLUMNS.values()], _by_round(results[_PEER.name].whole())),
         "objectives-floor": _mean(runs.where(arm="stock"), "floor"),
         "less-missed": _reduction(runs, "missed"),
         "less-overload": _reduction(runs, "hot_pod_time"),
@@ -113,6 +134,11 @@ def _by_arm(runs: ResultSet) -> Iterator[list[str]]:
     for arm, label in ARMS.items():
         if own := runs.where(arm=arm):
             yield [label, *(_mean(own, figure) for figure in _COLUMNS)]
+
+
+def _by_round(runs: ResultSet) -> Iterator[list[object]]:
+    for arm, number in product(peer_settings.BEST, _PEER_ROUNDS):
+        yield [ARMS[arm], number + 1, *(_mean(runs.where(arm=arm, round=number), figure) for figure in _COLUMNS)]
 
 
 def _by_peak(runs_by_peak: Mapping[int, ResultSet]) -> Iterator[list[str]]:
@@ -144,4 +170,4 @@ def _reduction(runs: ResultSet, figure: str) -> str:
     return f"{1 - after / before:.0%}" if before else "n/a"
 
 
-STUDY: Final = pages.Study(experiments=(*_EXPERIMENTS, *_AT_LOWER_PEAKS.values(), _PEER_SEARCH), blocks=_blocks)
+STUDY: Final = pages.Study(experiments=(*_EXPERIMENTS, *_AT_LOWER_PEAKS.values(), PEER_SEARCH), blocks=_blocks)
