@@ -182,8 +182,10 @@ def next_move(
     situation: Situation, records: Sequence[EvictionRecord], blocked: Sequence[BlockedMove]
 ) -> NextStep | None:
     """Return what the moves and the blocked moves for one subject say about its future, if there are any."""
+    if step := move_made(situation, records, blocked) or why_halted(situation):
+        return step
     block = first_block(situation, blocked)
-    return move_made(situation, records, blocked) or why_halted(situation) or (block and _why_blocked(situation, block))
+    return _why_blocked(situation, block) if block else None
 
 
 def move_made(

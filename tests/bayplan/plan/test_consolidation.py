@@ -152,7 +152,7 @@ def test_assess_says_which_nodes_could_go_and_what_pins_the_others(run, tmp_path
     text = run(f"assess FILE --html {tmp_path / 'report'}", PINNED)
     answer = run("assess FILE -ojson", PINNED)["consolidation"]
 
-    assert "2 of 4 nodes could be emptied with 4 moves (by requests alone, with 10% left free)" in text
+    assert "2 of 4 nodes could be emptied with 4 moves (based on requests, with 10% left free)" in text
     assert "1 node blocked by the safety check local-storage, such as n1 by default/web-0" in text
     assert "<b>2 nodes fewer</b>" in (tmp_path / "report").read_text()
     assert (sorted(answer["nodes"]), [pin["lasting"] for pin in answer["pins"]]) == (["n3", "n4"], [True, False])

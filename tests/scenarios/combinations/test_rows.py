@@ -39,7 +39,7 @@ def test_the_manual_names_the_pairs_that_move_nothing_for_load():
 
     assert with_other_layouts == {("metrics-server", "CronJob"), ("kubelet", "CronJob")}
     assert "It moves pods for load or latency only if its metrics come from Prometheus." in page("../README.md")
-    assert "| only placement fixes and drains, without metrics | `--layout descheduler` |" in page("install.md")
+    assert "| `descheduler` | you have no metrics, and want only to fix placement" in page("setup/layouts.md")
 
 
 @pytest.mark.parametrize("source", ["metrics-server", "kubelet"])

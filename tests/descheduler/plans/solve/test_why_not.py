@@ -163,7 +163,10 @@ def test_the_reason_is_withdrawn_without_an_attempt_once_its_pod_is_bound():
     site.workload("web", "n1", "n1", cpu=400)
     site.workload("big", None, cpu=900)
     process = started(site)
-    loop = replace(attempts(site, process), pods=lambda: process.planner.deps.reader.snapshot().pods)
+    planner = process.planner
+    loop = replace(
+        attempts(site, process), between_attempts=lambda: planner.no_plan.expire(planner.deps.reader.snapshot().pods)
+    )
     process.attempt()
 
     loop.look(NEVER, timeout=0)
