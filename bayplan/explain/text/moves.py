@@ -57,9 +57,8 @@ def describe_moving(answer: Json, detail: Detail, stated: StatedCauses) -> Itera
     eviction = answer["eviction"]
     if _is_replaced(eviction):
         deadline = to_the_second(eviction["surge"]["detachedUntil"])
-        yield from section(
-            "How it moves", [f"it is rolled back at {deadline} if unfinished, or by `bayplan give-back`"]
-        )
+        rollback = f"from {deadline} on, it is rolled back as soon as that is safe; `bayplan give-back` does so at once"
+        yield from section("How it moves", [rollback])
         return
     yield from section("Reasons to move it", [*_rules(eviction, detail, stated), *_other_rules(eviction, detail)])
     yield from section("Safety checks that block a move", _checks(eviction, stated))

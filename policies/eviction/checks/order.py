@@ -290,6 +290,7 @@ SAFETY_CHECKS: Final[tuple[SafetyCheck, ...]] = (
         duration=RefusalDuration.OPEN_ENDED,
         traits=_NO_CLEAN_UP | _AT_START,
         protects="nodes with data that an autoscaler could remove",
+        remedy="move or delete the unused data on its node",
     ),
     SafetyCheck(
         workload.ROLLOUT,
