@@ -301,7 +301,7 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
         plans.append(f"plans are {pause}")
     # The plan for a snapshot names the namespaces that it needs in `enforce`.
     if why := why_no_room_is_made(pod, policy, by_enforce=isinstance(inputs, LiveInputs)):
-        plans.append(f"Bayplan will not make room for it: {why}")
+        plans.insert(0, f"Bayplan will not make room for it: {why}")
     return plans
 
 

@@ -20,6 +20,7 @@ from bayplan.explain.text.sparklines import draw_history
 from bayplan.objectives.wording import service_cells
 from bayplan.terminal import columns
 from policies.drains.preview import Outcome
+from policies.eviction.checks.history import RECORDED
 from policies.eviction.checks.pod import PROTECTED, SCOPE
 from policies.eviction.checks.workload import SOURCE_NODE
 from policies.explain.next_steps import in_about
@@ -107,13 +108,20 @@ def _outlook(answer: Json, stated: StatedCauses) -> Iterator[str]:
     for wait in answer["waiting"]:
         news = [cause for cause in wait["causes"] if stated.add(cause["reason"], cause["pod"])]
         if news or not (wait["causes"] or wait["kind"] == "pod"):
-            says_reach &= all(cause["reason"] != State.OBSERVING for cause in wait["causes"])
+            says_reach &= not any(_tells_of_observing(cause, answer) for cause in wait["causes"])
             is_subject = (wait["kind"], wait["name"]) == (answer["kind"], answer["name"])
             yield wait["outlook" if is_subject else "message"]
         elif wait["inSeconds"] is not None and stated.add("retry"):
             yield f"Bayplan tries again {in_about(wait['inSeconds'])}."
     if says_reach:
         yield answer["enforce"]["message"]
+
+
+def _tells_of_observing(cause: Json, answer: Json) -> bool:
+    """Return whether a line with this cause says that Bayplan only observes the subject's namespace."""
+    if cause["reason"] == RECORDED and cause["pod"]:
+        return bool(cause["pod"].partition("/")[0] == answer["name"].partition("/")[0])
+    return bool(cause["reason"] == State.OBSERVING)
 
 
 def _describe_if_enrolled(eviction: Json) -> list[str]:

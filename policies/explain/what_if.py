@@ -28,7 +28,7 @@ from policies.explain.evaluation import (
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.rules.registry import rules_for
-from policies.values.formatting import format_count
+from policies.values.formatting import format_count, format_duration
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, SAFE_VOLUMES, VETOES, Pod, volume_names
 from policies.values.signals import Grid
 from policies.values.surges import SURGE
@@ -174,7 +174,7 @@ def _nearest(
 def _variations(case: EvictionCase, uid: str) -> Iterator[_Variation]:
     """Yield the changes to try, least intrusive first: waiting, then changes to objects, load and the policy."""
     pod = case.context.cluster.pods[uid]
-    yield _Variation("{} pass", _wait, range(1, _LONGEST_WAIT), duration_text)
+    yield _Variation("{} pass", _wait, range(1, _LONGEST_WAIT), format_duration)
     if case.context.controls.pause is not None:
         yield _Variation("`bayplan resume` is run", _resume)
     yield from _of_objects(case, pod)

@@ -49,6 +49,8 @@ def format_share(share: float) -> str:
 
 def format_slack(slack: float) -> str:
     """Format the margin to an objective: `20% better than its objective`, `35% worse than its objective`."""
+    if slack == 0:
+        return "at its objective"
     return f"{format_share(abs(slack))} {'worse' if slack < 0 else 'better'} than its objective"
 
 

@@ -6,7 +6,8 @@ from typing import Final
 from bayplan.explain.text.causes import StatedCauses
 from bayplan.explain.text.layout import Detail, Json, section, to_the_second
 from policies.eviction.checks.cluster import READABLE
-from policies.eviction.checks.history import RECORDED
+from policies.eviction.checks.history import COOL_DOWN, RECORDED
+from policies.eviction.checks.limits import LIMITS
 from policies.eviction.checks.pod import DAEMON_SET, PROTECTED, SCOPE, STATIC
 from policies.eviction.checks.surge import NO_SURGE
 from policies.explain.evaluation import NOT_MEASURED, NOT_PROPOSED
@@ -17,6 +18,7 @@ from policies.values.status import State
 _ACTIONS: Final = {None: "moved", "restart": "restarted", "clean-up": "removed"}
 _NO_REASON: Final = "Bayplan has no reason to move it"
 _OUTSIDE_ANY_SCOPE: Final = frozenset({DAEMON_SET, STATIC, PROTECTED})
+_OF_AN_OBSERVED_MOVE: Final = frozenset({RECORDED, COOL_DOWN, LIMITS})  # the move's own record sets these off
 
 
 def describe_verdict(eviction: Json, *, is_due: bool = False) -> str:
@@ -110,7 +112,7 @@ def _checks(eviction: Json, stated: StatedCauses) -> Iterator[str]:
     pod = eviction["pod"]
     checks = {refusal["rail"] for refusal in eviction["rails"]}
     implied = {READABLE}  # by the verdict; the section on what is not known names the objects
-    implied |= {RECORDED} if was_observed(eviction) else set()
+    implied |= _OF_AN_OBSERVED_MOVE if was_observed(eviction) else set()
     implied |= {SCOPE} if checks & _OUTSIDE_ANY_SCOPE else set()
     as_above = []
     for refusal in eviction["rails"]:

@@ -53,6 +53,23 @@ def test_no_cause_is_printed_twice_in_a_running_cluster(monkeypatch, enforce, mo
 
 
 @pytest.mark.slow
+def test_a_dry_run_is_named_once_and_its_record_is_no_obstacle(monkeypatch):
+    shop = OperatedShop(monkeypatch, enforce=[])
+    with closing(shop.cluster):
+        shop.deploy("trainer", [None], cores=7)
+        for _ in range(24):
+            if not any(record["spec"]["node"] == "node-1" for record in shop.server.all("evictionrecords")):
+                shop.run(30)
+        texts = {subject.split("-")[0]: text for subject, text in explain_everything(shop).items()}
+
+    assert "would have left already" in texts["pod shop/encoder"]
+    assert "Safety checks that block a move" not in texts["pod shop/encoder"]
+    assert "Bayplan would move shop/encoder" in texts["pod shop/search"]
+    assert texts["pod shop/search"].count("only observes") == 1
+    assert "Can Bayplan make room?\n  Bayplan will not make room for it" in texts["pod shop/trainer"]
+
+
+@pytest.mark.slow
 def test_no_cause_is_printed_twice_for_a_snapshot():
     subjects = ("node n1", "node n3", "workload shop/search", "pod shop/search-e78c7331-0001d")
 

@@ -11,22 +11,22 @@ from policies.explain.evaluation import NOT_PROPOSED
 
 SNAPSHOT = Path(__file__).parents[2] / "stored/inputs/snapshot-4ea31606.json"
 CHANGES = [
-    {"changes": ["80s pass"], "lifts": ["min-age"], "leaves": ["limits", NOT_PROPOSED]},
+    {"changes": ["80 s pass"], "lifts": ["min-age"], "leaves": ["limits", NOT_PROPOSED]},
     {"changes": ["cpu on n1 stays 26% higher"], "lifts": [NOT_PROPOSED], "leaves": ["limits", "min-age"]},
-    {"changes": ["80s pass", "a limit is raised"], "lifts": ["limits", "min-age"], "leaves": [NOT_PROPOSED]},
+    {"changes": ["80 s pass", "a limit is raised"], "lifts": ["limits", "min-age"], "leaves": [NOT_PROPOSED]},
 ]
 
 
 def test_only_the_changes_that_are_enough_are_shown():
     lines = [*moves._what_if(CHANGES, SimpleNamespace(wide=False))]
 
-    assert lines == ["if 80s pass", "  and a limit is raised: it may move"]
+    assert lines == ["if 80 s pass", "  and a limit is raised: it may move"]
 
 
 def test_wide_output_has_the_others_too():
     lines = [*moves._what_if(CHANGES, SimpleNamespace(wide=True))]
 
-    assert lines[0] == "if 80s pass: clears min-age; it still stays (limits)"
+    assert lines[0] == "if 80 s pass: clears min-age; it still stays (limits)"
     assert lines[1].startswith("if cpu on n1 stays 26% higher")
 
 

@@ -48,12 +48,12 @@ def test_every_check_is_named_and_a_combination_lifts_them_all():
     assert found["eviction.minReadyReplicas is 0"] == ("min-age", "veto")
     assert found["eviction.minPodAge is 100s"] == ("ready-floor", "veto")
     removed = "bayplan.dev/no-evict is removed from the pod and karpenter.sh/do-not-evict is removed from the pod"
-    assert found[f"200s pass + {removed} + Deployment default/web has 2 more Ready replicas"] == ()
+    assert found[f"3.3 min pass + {removed} + Deployment default/web has 2 more Ready replicas"] == ()
 
 
 def test_a_combination_does_not_ask_for_more_load():
     found = leaves(make_case(load=0.8, replicas=1, ready_since=NOW - 100))
-    assert found["200s pass + Deployment default/web has 2 more Ready replicas"] == ("not-proposed",)
+    assert found["3.3 min pass + Deployment default/web has 2 more Ready replicas"] == ("not-proposed",)
 
 
 def test_the_load_at_which_a_rule_would_want_it_is_found():
@@ -75,7 +75,7 @@ def test_a_rule_that_declines_says_why():
 
 def test_a_used_limit_frees_with_time_or_a_higher_maximum():
     case = replace(make_case(records=(make_record(),)), history=None)
-    assert leaves(case) == {"2m pass": (), "eviction.limits allows 2 per node in 3m": ()}
+    assert leaves(case) == {"2 min pass": (), "eviction.limits allows 2 per node in 3m": ()}
 
 
 def test_a_failed_replacement_is_lifted_by_a_new_pod_and_not_by_time():
@@ -87,7 +87,7 @@ def test_a_failed_replacement_is_lifted_by_a_new_pod_and_not_by_time():
 def test_the_effect_on_a_check_that_it_has_never_heard_of_is_found(monkeypatch):
     night = SafetyCheck("night", lambda _, context: Refusal("night", "") if context.now < NOW + 77 else None)
     monkeypatch.setattr(evaluation, "checks_for", lambda _: (*SAFETY_CHECKS, night))
-    assert leaves(make_case()) == {"77s pass": ()}
+    assert leaves(make_case()) == {"77 s pass": ()}
 
 
 def test_a_bare_pod_is_not_judged_by_a_workload_that_it_does_not_have():

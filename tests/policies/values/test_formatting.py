@@ -26,6 +26,7 @@ from policies.values.formatting import (
         (format_share, [0.004], "0.4%"),
         (format_share, [-0.00001], "0%"),
         (format_slack, [-0.35], "35% worse than its objective"),
+        (format_slack, [0.0], "at its objective"),
         (format_slack, [0.2], "20% better than its objective"),
         (format_duration, [0], "0 s"),
         (format_duration, [0.25], "250 ms"),
