@@ -80,12 +80,14 @@ def lists_of(policy: Policy) -> dict[str, list[str]]:
     return {"enforce": [*policy.enforce], "drains": [*drains]}
 
 
+def _in_words(namespaces: Iterable[str]) -> str:
+    listed = ", ".join(namespaces).replace(f"{EVERYWHERE}, ", f"{EVERYWHERE}, and in ")
+    return listed.replace(EVERYWHERE, "every namespace in scope that is not protected")
+
+
 def describe_lists(lists: Mapping[str, Any]) -> str:
     """Say where Bayplan acts by `lists_of`, and what it observes."""
-    moves, drains = (
-        ", ".join(lists[key]).replace(EVERYWHERE, "every namespace in scope that is not protected")
-        for key in ("enforce", "drains")
-    )
+    moves, drains = (_in_words(lists[key]) for key in ("enforce", "drains"))
     if not (moves or drains):
         return f"{_NOWHERE} (enforce is empty); all namespaces in scope are observed"
     where = "; ".join(filter(None, (moves and f"in {moves}", drains and f"for drains alone in {drains}")))

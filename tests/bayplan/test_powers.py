@@ -6,7 +6,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.powers import powers_of
+from bayplan.powers import describe_lists, powers_of
 from policies.model.loading import load
 from policies.plans.purposes.registry import enabled_purposes
 
@@ -30,6 +30,12 @@ def test_a_star_is_said_to_reach_every_namespace(tmp_path):
     assert "topologySpread: pods of any scheduler" in text
     assert "plans enforce plan.relief, plan.trigger" in text
     assert "off consolidation permissions needed evict pods, patch pods, delete pods cluster-wide" in text
+
+
+def test_a_namespace_beside_a_star_does_not_read_as_an_example_of_it():
+    text = describe_lists({"enforce": [], "drains": ["*", "kube-system"]})
+
+    assert "that is not protected, and in kube-system;" in text
 
 
 def test_the_summary_gives_the_threshold_of_the_filter_as_a_load(tmp_path):

@@ -132,6 +132,10 @@ def server(plane, small_chart, tmp_path):
             f"{KUBELETS},enforce={{}},drains.enforce={{kube-system}}",
             "Bayplan only protects drains, in kube-system, and may evict pods there. To let",
         ),
+        (
+            f"{KUBELETS},enforce={{}},drains.enforce={{*,kube-system}}",
+            "Bayplan only protects drains, in every namespace in scope that is not protected, and in kube-system, and",
+        ),
         (f"{KUBELETS},enforce={{*}}", "Bayplan acts in every namespace in scope that is not protected.\n"),
         (f"{KUBELETS},enforce=shop,policy.eviction.paused=true", "Bayplan's evictions are paused."),
     ],

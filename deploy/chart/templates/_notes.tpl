@@ -80,7 +80,7 @@ reason for the flag. Helm does not tell a chart where it came from.
 
 {{/* A list such as `enforce`, in words. */}}
 {{- define "bayplan.where" -}}
-  {{- join ", " . | replace "*" "every namespace in scope that is not protected" -}}
+  {{- join ", " . | replace "*, " "*, and in " | replace "*" "every namespace in scope that is not protected" -}}
 {{- end -}}
 
 {{/* Says where .policy acts, or how to let it. */}}
