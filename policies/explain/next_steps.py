@@ -164,10 +164,20 @@ def move_under_way(records: Iterable[EvictionRecord]) -> NextStep | None:
     return None
 
 
-def observed_move(situation: Situation, records: Sequence[EvictionRecord]) -> NextStep | None:
-    """Name the move that was only recorded, unless a real one was made lately too."""
+def observed_move(
+    situation: Situation, records: Sequence[EvictionRecord], blocked: Sequence[BlockedMove]
+) -> NextStep | None:
+    """Name the move that was only recorded, unless a real one was made lately too.
+
+    A pod's move is recorded only once, so an old record counts for as long as the cycles still choose that pod.
+    """
     policy = situation.policy
-    recent = [record for record in records if situation.now - record.at <= RECENT]
+    still_chosen = {block.pod for block in blocked if block.check == RECORDED}
+    recent = [
+        record
+        for record in records
+        if situation.now - record.at <= RECENT or f"{record.namespace}/{record.pod}" in still_chosen
+    ]
     if not recent or any(record.state is not RecordState.OBSERVED for record in recent):
         return None
     newest = max(recent, key=lambda record: record.at)
@@ -193,7 +203,8 @@ def move_made(
 ) -> NextStep | None:
     """Name the move that is under way, or else one that was only recorded."""
     is_working = situation.reported.state not in HALTS and not situation.awaits_policy
-    would_move = observed_move(situation, records) if is_working and not _in_enforced(situation, blocked) else None
+    only_observes = is_working and not _in_enforced(situation, blocked)
+    would_move = observed_move(situation, records, blocked) if only_observes else None
     return move_under_way(records) or would_move
 
 

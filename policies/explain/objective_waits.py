@@ -122,6 +122,6 @@ def slo_misses(situation: Situation) -> dict[str, tuple[list[EvictionRecord], li
 def slo_lines(situation: Situation, names: Container[str]) -> Iterator[Wait]:
     """Yield a line for each of these workloads that the rule `soft-slo` moves, or would move."""
     for name, (records, blocked) in sorted(slo_misses(situation).items()):
-        is_open = blocked or move_under_way(records) or observed_move(situation, records)
+        is_open = blocked or move_under_way(records) or observed_move(situation, records, blocked)
         if is_open and name in names and (following := next_move(situation, records, blocked)):
             yield Wait("objective", name, f"{name} missed its objective", following)

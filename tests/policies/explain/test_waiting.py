@@ -140,6 +140,18 @@ def test_an_observer_says_that_nothing_will_move():
     assert message == "node-2 is at 120% CPU. Nothing will move, because Bayplan only observes (enforce is empty)."
 
 
+@pytest.mark.parametrize("enforce", ["[]", "[shop]"])
+def test_an_old_observed_move_is_named_while_the_cycles_still_choose_its_pod(enforce):
+    record = make_record("web-0", node="node-2", state=RecordState.OBSERVED, at=NOW - 3600)
+    still_chosen = blocked(block("local-state", "default/mail-0"), block("recorded", "default/web-0"))
+
+    def message(reported):
+        return line(f"enforce: {enforce}", records=[record], reported=replace(reported, observing=enforce == "[]"))
+
+    assert "Bayplan would move default/web-0, but only observes" in message(still_chosen)
+    assert "would move" not in message(blocked(block("local-state", "default/web-0")))
+
+
 def test_an_observed_move_is_not_blamed_on_the_rate_limit_that_it_used_up():
     record = make_record("web-0", node="node-2", state=RecordState.OBSERVED)
 
