@@ -116,6 +116,8 @@ def test_following_advice_changes_what_it_says(site):
         patch.setattr("bayplan.assess.assessment._Assessor._find_fewer_nodes", lambda *_: None)  # no row needs it
         for at, row in enumerate(assess(site)["workloads"]):
             for advice in filter(None, row["change"].split(". ")):
+                if advice.startswith("If an HPA"):  # a caveat, and these clusters have none
+                    continue
                 changed = deepcopy(site)
                 for step in advice.split(", and "):
                     follow(step, changed.apps[at], changed)
