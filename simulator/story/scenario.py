@@ -91,7 +91,7 @@ def _services(names: str, *, replicas: int, request: float, used: float = 0.55) 
 # In the order of creation: each node gets one of the first twelve, and an encoder fills its node beside that one.
 INITIAL_WORKLOADS: Final = (
     *_services(
-        "wiki chat mail forum billing archive analytics registry tickets ledger maps exports",
+        "welcome chat mail forum billing archive analytics registry tickets ledger maps exports",
         replicas=1,
         request=3.0,
         used=1.0,

@@ -78,7 +78,7 @@ DATABASE: Final = DemoWorkload(name="database", replicas=1, cores=1.0, stateful=
 ENCODER: Final = DemoWorkload(name="encoder", replicas=1, cores=1.0, vetoed=True, apart=True)
 # In the order of creation, so that each node gets one of the first eight.
 WORKLOADS: Final = (
-    *_services("search wiki chat mail forum billing analytics registry", replicas=1, cores=2.0),
+    *_services("search welcome chat mail forum billing analytics registry", replicas=1, cores=2.0),
     FRONTEND,
     DATABASE,
     ENCODER,
