@@ -15,14 +15,13 @@ from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.preferences import allowed_nodes, with_room
 from policies.feasibility.replacement import Replacements
-from policies.values.cluster import CLOSED_TAINT
-from policies.values.pods import Pod, Toleration
+from policies.values.handover import as_if_open
+from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY, NOTHING, PODS, Resources
 
 type FreeRoom = Mapping[str, Mapping[str, int]]  # by resource and node
 
 _MOST_POOLS: Final = 32  # each costs the solver two constraints over its nodes
-_TOLERATES_CLOSED: Final = Toleration(CLOSED_TAINT.key, "Exists")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -36,12 +35,6 @@ class Pool:
     extra_pods: dict[Resources, str] = field(default_factory=dict)
 
 
-def _as_if_open(pod: Pod) -> Pod:
-    """Return a pod that also tolerates the taint of closed nodes."""
-    tolerations = (*pod.constraints.tolerations, _TOLERATES_CLOSED)
-    return replace(pod, constraints=replace(pod.constraints, tolerations=tolerations))
-
-
 def find_pools(context: EvictionContext, occupancy: Occupancy, *, among: Mask) -> list[Pool]:
     """Return the distinct pools of the running workloads, the largest first. Pools may overlap."""
     cluster = context.cluster
@@ -53,7 +46,7 @@ def find_pools(context: EvictionContext, occupancy: Occupancy, *, among: Mask) -
         own = pod.constraints
         key = own.node_selector, own.node_terms, own.tolerations
         if (pool := known.get(key)) is None:
-            nodes = allowed_nodes(_as_if_open(pod), occupancy) & among
+            nodes = allowed_nodes(as_if_open(pod), occupancy) & among
             pool = known[key] = pools.setdefault(nodes.tobytes(), Pool(nodes=nodes))
         if pod.requests in pool.extra_pods or looks_like_placeholder(pod):
             continue
@@ -146,5 +139,5 @@ def kept_places(context: EvictionContext) -> Iterator[tuple[str, Resources, str]
         pod = placeholder(entry, room.node_terms)
         yield from ((node, pod.requests, f"it has the room that is kept for {pod}") for node in places)
         if len(places) < entry.count:
-            suitable = (name for name, node in context.cluster.nodes.items() if suits(node, _as_if_open(pod)))
+            suitable = (name for name, node in context.cluster.nodes.items() if suits(node, as_if_open(pod)))
             yield from ((node, NOTHING, f"it could provide the room that is missing for {pod}") for node in suitable)

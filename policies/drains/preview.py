@@ -35,6 +35,7 @@ from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, PDBS, PODS,
 from policies.values.drains import Drainer
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
+from policies.values.handover import as_if_open
 from policies.values.pods import Pod, belongs_to_node, is_stateful
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 
@@ -295,7 +296,7 @@ class DrainPreviewer:
             return not any(sibling.node is None and sibling.unschedulable_since for sibling in siblings)
         if self._occupancy is None:
             return True
-        new = self._context.replacements.of(pod)
+        new = as_if_open(self._context.replacements.of(pod))
         node = pod.node or ""
         sees_old = surging and (new.constraints.spread or new.constraints.anti_affinity)
         # `beside_original` leaves out the constraints that do not see the old pod, so both forms must fit.

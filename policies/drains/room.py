@@ -12,6 +12,7 @@ from policies.drains.notices import is_draining
 from policies.feasibility.node_filters import matches_node_affinity, tolerated
 from policies.feasibility.occupancy import Mask
 from policies.values.cluster import Node
+from policies.values.handover import TOLERATES_CLOSED
 from policies.values.pods import Pod, belongs_to_node
 from policies.values.resources import CPU, MEMORY
 
@@ -24,7 +25,10 @@ def demand_of(pod: Pod) -> tuple[int, int, int]:
 
 
 class OpenRoom:
-    """What the open nodes have left. `used_on` returns the sum of `demand_of` over a node's pods."""
+    """What the open nodes have left. `used_on` returns the sum of `demand_of` over a node's pods.
+
+    A node that Bayplan has closed counts as open, because Bayplan opens it for a Pending pod.
+    """
 
     def __init__(self, nodes: Iterable[Node], used_on: Callable[[str], tuple[int, ...]]) -> None:
         self._nodes = [node for node in nodes if node.ready and not is_draining(node)]
@@ -86,9 +90,8 @@ class OpenRoom:
     def _allowed_for(self, pod: Pod) -> Mask:
         wants = pod.constraints
         chosen = self._mask((wants.node_selector, wants.node_terms), lambda node: matches_node_affinity(wants, node))
-        return chosen & self._mask(
-            wants.tolerations, lambda node: not node.taints or tolerated(node.taints, wants.tolerations)
-        )
+        tolerations = (*wants.tolerations, TOLERATES_CLOSED)
+        return chosen & self._mask(tolerations, lambda node: not node.taints or tolerated(node.taints, tolerations))
 
     def _mask(self, key: object, admits: Callable[[Node], bool]) -> Mask:
         if key not in self._masks:

@@ -4,19 +4,20 @@ A closed node has a taint, so that no new pod is placed there, and annotations t
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Final
 
-from policies.values.cluster import REMOVAL_TAINTS, Node
-from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
+from policies.values.cluster import CLOSED_TAINT, REMOVAL_TAINTS, Node
+from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE, Pod, Toleration
 
 # Cluster Autoscaler's soft taint, on a node that it will remove if the node stays unneeded.
 DELETION_CANDIDATE: Final = "DeletionCandidateOfClusterAutoscaler"
 NODE_POOL: Final = "karpenter.sh/nodepool"
 OWN_LABEL: Final = "app.kubernetes.io/name", "bayplan"
 _HOUR: Final = 3600.0
+TOLERATES_CLOSED: Final = Toleration(CLOSED_TAINT.key, "Exists")
 
 
 class OpenCause(StrEnum):
@@ -107,6 +108,12 @@ def is_being_removed(node: Node) -> bool:
 def is_deletion_candidate(node: Node) -> bool:
     """Return whether Cluster Autoscaler has marked a node as unneeded."""
     return any(taint.key == DELETION_CANDIDATE for taint in node.taints)
+
+
+def as_if_open(pod: Pod) -> Pod:
+    """Return a pod that also tolerates the taint of closed nodes. Such a node is opened for a Pending pod."""
+    tolerations = (*pod.constraints.tolerations, TOLERATES_CLOSED)
+    return replace(pod, constraints=replace(pod.constraints, tolerations=tolerations))
 
 
 def closed_by(node: Node) -> str:
