@@ -27,6 +27,7 @@ from policies.explain.next_steps import in_about
 from policies.values.formatting import format_count, format_duration, format_share, name_some
 from policies.values.messages import without_pod_name
 from policies.values.resources import CPU
+from policies.values.service_states import ServiceState
 from policies.values.status import State
 
 _PODS_OF_NODE: Final = 3
@@ -109,12 +110,21 @@ def _outlook(answer: Json, stated: StatedCauses) -> Iterator[str]:
         news = [cause for cause in wait["causes"] if stated.add(cause["reason"], cause["pod"])]
         if news or not (wait["causes"] or wait["kind"] == "pod"):
             says_reach &= not any(_tells_of_observing(cause, answer) for cause in wait["causes"])
-            is_subject = (wait["kind"], wait["name"]) == (answer["kind"], answer["name"])
-            yield wait["outlook" if is_subject else "message"]
+            yield _describe_wait(wait, answer, stated)
         elif wait["inSeconds"] is not None and stated.add("retry"):
             yield f"Bayplan tries again {in_about(wait['inSeconds'])}."
     if says_reach:
         yield answer["enforce"]["message"]
+
+
+def _describe_wait(wait: Json, answer: Json, stated: StatedCauses) -> str:
+    """Return a line on what happens next. It names the trouble only if neither the first line nor a section does."""
+    outlook = stated.shorten(wait["outlook"])
+    if (wait["kind"], wait["name"]) == (answer["kind"], answer["name"]):
+        return outlook
+    if wait["kind"] == "objective" and stated.miss_in(wait["name"]):
+        return f"for {wait['name']}: {outlook}"
+    return str(wait["message"])
 
 
 def _tells_of_observing(cause: Json, answer: Json) -> bool:
@@ -184,7 +194,7 @@ def _findings(answer: Json, detail: Detail, stated: StatedCauses) -> Iterator[st
     """Yield the sections that back the first line."""
     if answer["kind"] == "node":
         yield from section("Summary", columns([*_node_summary(answer, detail)]))
-    yield from section("Objectives", _objectives(answer.get("objectives"), detail))
+    yield from section("Objectives", _objectives(answer.get("objectives"), detail, stated))
     requests = (f"{advice['service']}: {advice['message']}" for advice in answer.get("higherRequests", ()))
     yield from section("CPU requests", requests)
     yield from section("Delayed evictions", describe_holds(answer.get("heldEvictions"), detail))
@@ -223,12 +233,13 @@ def _choice_of_node(answer: Json, detail: Detail, *, has_record: bool) -> Iterat
         yield from section("What would open more nodes", opened)
 
 
-def _objectives(found: Json | None, detail: Detail) -> list[str]:
+def _objectives(found: Json | None, detail: Detail, stated: StatedCauses) -> list[str]:
     if found is None:
         return []
     about_node = (("the node is suspect", found["suspect"]), ("the node's limit", found["nodeLimit"]))
     lines = [f"{title}: {finding['message']}" for title, finding in about_node if finding]
     for service in found["services"][: detail.most]:
+        stated.add_service(service["name"], is_missed=service["state"] == ServiceState.MISSED)
         lines.append("{} ({}): {}".format(*service_cells(service)))
         lines += [f"  evidence: {service['evidence']}"] if service["evidence"] else []
     lines += detail.rest(found["services"])

@@ -31,8 +31,11 @@ def describe_blocked(answer: Json, detail: Detail, stated: StatedCauses) -> list
         pod = decision.get("pod")
         if "rail" in decision and stated.add(decision["rail"], pod):
             why = without_pod_name(decision["message"], pod) if pod else decision["message"]
-            why = why if stated.add((decision["rail"], why)) else "as above"
-            subject = f"{pod} stayed" if pod else decision.get("trouble", "no pod moved")
+            why = stated.shorten(why) if stated.add((decision["rail"], why)) else "as above"
+            trouble = decision.get("trouble", "no pod moved")
+            if service := stated.miss_in(trouble):
+                trouble = f"no pod moved for {service}"
+            subject = f"{pod} stayed" if pod else trouble
             lines.append(f"{subject}: {why} ({decision['rail']})")
     return [*lines[: detail.most], *detail.rest(lines)]
 
@@ -107,7 +110,7 @@ def _story(record: Json, stated: StatedCauses) -> dict[str, str | None]:
     benefit = record["benefit"]
     is_new = not stated.has(record["rule"], record["pod"]) and stated.add(record["reason"], record["pod"])
     return {
-        "why": f"{record['reason']} (rule {record['rule']})" if is_new else None,
+        "why": f"{stated.shorten(record['reason'])} (rule {record['rule']})" if is_new else None,
         "chosen node": None if record["destination"] == record["replacementNode"] else record["destination"],
         "progress": (record["surge"] or {}).get("message"),
         "API server": None if record["state"] in {RecordState.ACCEPTED, RecordState.OBSERVED} else record["answer"],

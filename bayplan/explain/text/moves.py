@@ -76,14 +76,20 @@ def _rules(eviction: Json, detail: Detail, stated: StatedCauses) -> Iterator[str
     for proposal in eviction["rules"]:
         stated.add(proposal["rule"], eviction["pod"])
         # A rule's reasons for the pods of one node differ only in each pod's own figures.
-        why = f": {proposal['reason']}" if stated.add(proposal["rule"], eviction["node"]) or detail.wide else " too"
+        reason = proposal["reason"] if detail.wide else stated.shorten(proposal["reason"])
+        why = f": {reason}" if stated.add(proposal["rule"], eviction["node"]) or detail.wide else " too"
         action = _ACTIONS[proposal.get("action")]
         yield f"Bayplan wants it {action} (rule {proposal['rule']}{_when(proposal, detail)}){why}"
     for declined in eviction["declined"]:
         stated.add(declined["rail"])
-        if stated.add((declined["trouble"], declined["finding"])):
+        if not stated.add((declined["trouble"], declined["finding"])):
+            continue
+        why_not = f"{stated.shorten(declined['finding'])} ({declined['rail']})"
+        if service := stated.miss_in(declined["trouble"]):
+            yield f"Bayplan moves no pod for {service} (rule {declined['rule']}): {why_not}"
+        else:
             yield f"Bayplan sees a problem (rule {declined['rule']}): {declined['trouble']}"
-            yield f"  but moves no pod for it: {declined['finding']} ({declined['rail']})"
+            yield f"  but moves no pod for it: {why_not}"
 
 
 def _when(proposal: Json, detail: Detail) -> str:

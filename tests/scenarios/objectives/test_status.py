@@ -191,6 +191,23 @@ def test_without_the_pods_pressure_no_request_is_named(monkeypatch):
         assert "CPU requests" not in explain("workload", "shop/cart")
 
 
+@pytest.mark.parametrize("settings", [{"enforce": []}, {"annotations": PINNED}], ids=["observed", "blocked"])
+def test_explain_states_a_miss_once(monkeypatch, settings):
+    texts = []
+    with WatchedShop(monkeypatch, ("n1", "n2", "n3"), **settings) as shop:
+        shop.crowd()
+        for _ in range(3):
+            shop.wait(100)
+            pod = shop.pods("cart")[0]["metadata"]["name"]
+            texts += [explain("workload", "shop/cart"), explain("pod", f"shop/{pod}"), explain("node", "n1")]
+
+    missed = [text for text in texts if "shop/cart (missed" in text]
+    assert any("rule objectives" in text for text in missed)
+    for text in missed:
+        assert (text.count("ms against"), text.count("misses its objective")) == (1, 0), text
+        assert text.count("does well") <= 1, text
+
+
 class SimulatedUse(PresentUse, PrometheusUse):
     """The simulated Prometheus answers only a policy's queries, so the past is left out."""
 
