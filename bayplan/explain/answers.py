@@ -28,10 +28,12 @@ from policies.eviction.checks.limits import LIMITS
 from policies.eviction.checks.order import state_under
 from policies.eviction.checks.pod import SCOPE
 from policies.eviction.checks.workload import ROLLOUT
+from policies.eviction.forecast import forecast_cluster
 from policies.eviction.reservations import landed_on
 from policies.explain.evaluation import (
     EvictionCase,
     EvictionVerdict,
+    has_to_wait,
     judge_eviction,
     lasting_refusals,
     why_not_proposed,
@@ -84,7 +86,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         answer["objectives"] = explain_services(inputs, cluster, [pod], node=None)
         answer["waiting"] = explain_waits(inputs, [pod], loads={}, now=cluster.now)
         return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
-    case = as_judged_in(inputs.case([pod], [pod.node], placement), namespace)
+    case = as_judged_in(_read_case(inputs, [pod], [pod.node], placement), namespace)
     answer |= _placing(inputs, pod, placement, case)
     if pod.deferred is not None:
         answer["deferredResize"] = {"adds": describe_growth(pod.deferred), "plans": _plans_for(inputs, pod, None)}
@@ -115,6 +117,15 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
             record for record in inputs.records if pod.uid in {record.pod_uid, record.verification.replacement_uid}
         ),
     }
+
+
+def _read_case(inputs: Inputs, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
+    """Read a case. If a pod seems only to wait, add the room on all nodes: it may fit nowhere once the wait is over."""
+    case = inputs.case(pods, nodes, placement)
+    if not any(has_to_wait(as_judged_in(case, pod.namespace), pod.uid) for pod in pods):
+        return case
+    whole = inputs.read_whole(case.context, "room on other nodes")
+    return case if whole is None else replace(case, room=forecast_cluster(whole, {}, ()))
 
 
 def _if_enrolled(case: EvictionCase, pod: Pod) -> Json:
@@ -159,7 +170,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         raise click.UsageError(f"there is no node {name}")
     pods = [pod for pod in cluster.pods.values() if pod.node == name and not pod.ended]
     scores = inputs.placement(None)
-    case = inputs.case(pods, [name], scores)
+    case = _read_case(inputs, pods, [name], scores)
     standing = next((row for row in scores["nodes"] if row["node"] == name), None) if scores else None
     findings = ServiceFindings(inputs, case, scores)
     load = findings.load_of(name)
@@ -218,7 +229,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
     if len(bound) > MOST_PODS:
         inputs.missing["pods"] = f"only {MOST_PODS} of {len(bound)} pods were evaluated (those on the busiest nodes)"
     bound = bound[:MOST_PODS]
-    case = inputs.case(bound, sorted({pod.node or "" for pod in bound}), placement) if bound else None
+    case = _read_case(inputs, bound, sorted({pod.node or "" for pod in bound}), placement) if bound else None
     findings = case and ServiceFindings(inputs, case, placement)
     loads = {node: findings.load_of(node) for node in case.measured} if case and findings else {}
     return _policy(inputs, namespace) | {

@@ -1,6 +1,6 @@
 """Reads what the preview of a drain needs beyond one node: room, and the objects that forbid a surge."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import dataclass
 from functools import partial
@@ -9,22 +9,16 @@ from typing import Final
 from descheduler.drains.starting import SharedReads
 from descheduler.moves.surge.obstacles import ObstacleFinder
 from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
-from policies.eviction.context import EvictionContext, preview_context
-from policies.eviction.known_load import KnownLoad
+from policies.eviction.context import EvictionContext
 from policies.explain.evaluation import EvictionCase
 from policies.feasibility.occupancy import Occupancy
-from policies.values.cluster import NODES, PODS
 from policies.values.pods import Owner, Pod
-from sources.kube import listing
 from sources.kube.api import ApiError
 from sources.kube.client import KubeClient
 from sources.kube.decode.fields import MalformedObject
-from sources.kube.listing import ObjectQuery
-from sources.kube.related import RelatedObjects
 from sources.runtime import SystemClock
 
 ROOM: Final = "room for replacements"
-_MOST_NODES_LISTED: Final = 100  # with all of their pods
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -33,7 +27,7 @@ class LiveDrainPreviewer:
 
     api: KubeClient
     pool: Executor
-    objects: RelatedObjects
+    read_whole: Callable[[EvictionContext, str], EvictionContext | None]
     namespace: str
     missing: dict[str, str]
 
@@ -55,18 +49,11 @@ class LiveDrainPreviewer:
         return found
 
     def _read_occupancy(self, context: EvictionContext) -> Occupancy | None:
-        """Return the room on all nodes, or None if a list of all pods is forbidden or not worth its cost."""
-        if not context.policy.drains.enabled or len(context.cluster.nodes) > _MOST_NODES_LISTED:
-            self.missing[ROOM] = f"checked with --snapshot, or with drains.enabled on up to {_MOST_NODES_LISTED} nodes"
+        if not context.policy.drains.enabled:
+            self.missing[ROOM] = "checked with --snapshot, or with drains.enabled"
             return None
-        self.objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS), ObjectQuery(listing.NAMESPACES)])
-        cluster = self.objects.cluster()
-        if why := cluster.unreadable.get(NODES) or cluster.unreadable.get(PODS):
-            self.missing[ROOM] = why
-            return None
-        return preview_context(
-            cluster, context.policy, observing=False, load=KnownLoad(measured=cluster.nodes)
-        ).new_occupancy()
+        whole = self.read_whole(context, ROOM)
+        return None if whole is None else whole.new_occupancy()
 
     def _find_obstacles(self, pods: Mapping[Owner | None, Pod]) -> dict[Owner | None, str | None]:
         """Return what keeps one pod of each ReplicaSet in a namespace from surging."""

@@ -6,7 +6,7 @@ from concurrent.futures import Executor
 from dataclasses import replace
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 from bayplan.cluster.held_evictions import HELD_EVICTIONS, read_holds
 from bayplan.cluster.live_sources import Json, LiveSources
@@ -36,7 +36,7 @@ from policies.rules.objectives.cpu_wait import limited_misses
 from policies.rules.registry import rules_for
 from policies.rules.repair import violations
 from policies.scope import nodes_with_series
-from policies.values.cluster import RECORDS, Cluster, Node
+from policies.values.cluster import NODES, PODS, RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord
@@ -65,6 +65,8 @@ from sources.runtime import SystemClock
 from sources.signals.prometheus.narrowing import NarrowedQueryRunner
 from sources.signals.prometheus.reader import PrometheusReader
 from sources.signals.reader import Inventory, pod_use_failure
+
+_MOST_NODES_LISTED: Final = 100  # with all of their pods
 
 
 def eviction_context(
@@ -263,9 +265,21 @@ class LiveInputs(LiveSources):
         self.missing["surges"] = f"not checked: {unchecked}"
         return replace(context, surge_obstacle=lambda _: found)
 
+    def read_whole(self, context: EvictionContext, purpose: str) -> EvictionContext | None:
+        """Return a context with all nodes and pods, or None if their lists are forbidden or not worth their cost."""
+        if len(context.cluster.nodes) > _MOST_NODES_LISTED:
+            self.missing[purpose] = f"checked with --snapshot, or on up to {_MOST_NODES_LISTED} nodes"
+            return None
+        self._objects.read(map(ObjectQuery, (listing.NODES, listing.PODS, listing.NAMESPACES)))
+        cluster = self._objects.cluster()
+        if why := cluster.unreadable.get(NODES) or cluster.unreadable.get(PODS):
+            self.missing[purpose] = why
+            return None
+        return preview_context(cluster, context.policy, observing=False, load=KnownLoad(measured=cluster.nodes))
+
     def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
         previewer = LiveDrainPreviewer(
-            api=self._api, pool=self._pool, objects=self._objects, namespace=self.namespace, missing=self.missing
+            api=self._api, pool=self._pool, read_whole=self.read_whole, namespace=self.namespace, missing=self.missing
         )
         return previewer.preview(case, pods)
 

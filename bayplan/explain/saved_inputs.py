@@ -17,6 +17,7 @@ from bayplan.exits import NotInstalled
 from bayplan.explain.live_drains import ROOM
 from bayplan.explain.live_inputs import eviction_context
 from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
+from policies.eviction.context import EvictionContext
 from policies.explain.evaluation import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
@@ -157,8 +158,12 @@ class SavedInputs:
         """Return the saved usage of a resource by pod UID."""
         return self.snapshot.use.get(resource, {})
 
+    def read_whole(self, context: EvictionContext, _purpose: str) -> EvictionContext | None:
+        """Return the context, unless the files lack nodes or pods."""
+        return None if NODES in self.missing or self.snapshot.partial else context
+
     def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
-        occupancy = None if NODES in self.missing or self.snapshot.partial else case.context.new_occupancy()
+        occupancy = case.context.new_occupancy() if self.read_whole(case.context, ROOM) else None
         if occupancy is None:
             self.missing[ROOM] = "not checked, because the files lack nodes or pods"
         if self.snapshot.partial and (short := self._short_of_siblings().intersection(pod.uid for pod in pods)):

@@ -1,6 +1,6 @@
 """Evaluates every rule and safety check for one pod, to find everything that prevents its eviction."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from itertools import chain
@@ -10,13 +10,15 @@ from policies.buoyancy.assumed_load import full_capacity
 from policies.buoyancy.saturation import Anchors
 from policies.eviction.bystanders import check_relief
 from policies.eviction.checks.evicts_first import EVICTS_FIRST, check_evicts_first
-from policies.eviction.checks.order import PLAN_CHECKS, SAFETY_CHECKS, Reads, RefusalDuration, checks_for
+from policies.eviction.checks.order import CHECK_NAMED, PLAN_CHECKS, SAFETY_CHECKS, Reads, RefusalDuration, checks_for
 from policies.eviction.checks.pod import check_vetoes, is_evictable_kind
 from policies.eviction.checks.stateful import is_single
 from policies.eviction.checks.surge import ask_for_obstacle, find_obstacle, why_evict_instead
 from policies.eviction.checks.workload import JUST_MISPLACED, READY_FLOOR
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import ClusterForecast
+from policies.eviction.verdict.judging import check_fit
 from policies.eviction.verdict.surge_or_evict import find_protections
 from policies.rules.analysis import (
     SignalAnalysis,
@@ -53,7 +55,7 @@ class EvictionCase:
     and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
     `siblings_unknown` holds the UIDs of pods whose siblings were not read. `settled` holds, by rule, proposals that
     are reused instead of running the rule again. `past_memory` and `past_cpu` are None if they could not be read.
-    `newest` holds the newest samples by node.
+    `newest` holds the newest samples by node. With `room`, a pod that only has to wait must also fit on another node.
     """
 
     context: EvictionContext
@@ -69,6 +71,7 @@ class EvictionCase:
     pod_memory_failure: str | None = None
     newest: Mapping[str, SignalHistory] = field(default_factory=dict)
     pod_pressure: Traces = field(default_factory=Traces)
+    room: ClusterForecast | None = None
 
     @cached_property
     def analysis(self) -> SignalAnalysis | None:
@@ -161,6 +164,8 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
             Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
         )
         refusals = (answer,) if isinstance(answer, Refusal) else ()
+    if (not passes_checks or case.standings is None) and _all_pass(refusals, candidate, context):
+        refusals = (*_why_unfit(case.room, candidate), *refusals)
     near = (
         proposal
         for proposal in case.proposals
@@ -178,6 +183,27 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         no_surge=obstacle.message if obstacle else None,
         surge_drawback=None if obstacle else why_evict_instead(candidate, context),
     )
+
+
+def has_to_wait(case: EvictionCase, uid: str) -> bool:
+    """Return whether safety checks keep a pod, but only for a while."""
+    candidate = unproposed_candidate(case, uid)
+    refusals = [*_refusals(case, case.context, candidate)]
+    return bool(refusals) and _all_pass(refusals, candidate, case.context)
+
+
+def _all_pass(refusals: Iterable[Refusal], candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether time alone lifts these refusals."""
+    checks = (CHECK_NAMED.get(refusal.check) for refusal in refusals)
+    return all(check and check.duration_for(candidate, context) <= RefusalDuration.LONG for check in checks)
+
+
+def _why_unfit(room: ClusterForecast | None, candidate: Candidate) -> Iterator[Refusal]:
+    if room is None or (pod := room.context.cluster.pods.get(candidate.pod.uid)) is None:
+        return
+    plain = replace(typical_candidate(pod, room.context), rule=candidate.rule, action=candidate.action)
+    if refusal := check_fit(plain, room):
+        yield refusal
 
 
 def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:

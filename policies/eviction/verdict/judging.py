@@ -131,6 +131,12 @@ def check_move(
     return check_tolerated(candidate, node, intent, forecast, shift=shift.get(CPU, 0.0), freed=freed.get(CPU, 0.0))
 
 
+def check_fit(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+    """Refuse a pod that needs another node and fits on none. The safety checks are not asked."""
+    answer = _pick_destination(candidate, forecast)
+    return answer if isinstance(answer, Refusal) and answer.check == NO_DESTINATION else None
+
+
 def _check_headroom(
     candidate: Candidate,
     node: str,

@@ -71,9 +71,27 @@ def test_a_dry_run_is_named_once_and_its_record_is_no_obstacle(monkeypatch):
 
 @pytest.mark.slow
 def test_no_cause_is_printed_twice_for_a_snapshot():
-    subjects = ("node n1", "node n3", "workload shop/search", "pod shop/search-e78c7331-0001d")
+    subjects = ("node n1", "node n3", "workload shop/search", "workload shop/front", "pod shop/search-e78c7331-0001d")
 
     assert_plain({subject: explain(*subject.split(), f"--snapshot={SNAPSHOT}") for subject in subjects})
+
+
+@pytest.mark.slow
+def test_a_pod_that_fits_nowhere_is_not_said_only_to_wait(monkeypatch):
+    shop = OperatedShop(monkeypatch, enforce=["shop"])
+    with closing(shop.cluster):
+        shop.deploy("huge", ["node-4"], cores=4, uses=0.1)
+        shop.deploy("filler", ["node-1", "node-2", "node-3", "node-5"], cores=3, uses=0.1, pinned=True)
+        shop.deploy("tiny", ["node-4"], cores=0.1, uses=0.1)
+        shop.run(30)
+        shop.output_of("bayplan pause --reason upgrade --wait 0")
+        names = {pod["metadata"]["name"].partition("-")[0]: pod["metadata"]["name"] for pod in shop.server.all("pods")}
+        huge = shop.output_of(f"bayplan explain pod shop/{names['huge']}")
+        tiny = shop.output_of(f"bayplan explain pod shop/{names['tiny']}")
+
+    assert "Safety checks that block a move\n  0/4 other nodes are available" in huge, huge
+    assert "it may move" not in huge
+    assert "no-destination" not in tiny
 
 
 def test_a_cause_is_found_again_although_its_figures_and_its_place_differ():

@@ -62,7 +62,7 @@ def test_explain_node_checks_for_room_or_says_that_it_has_not(new_site, desk_at,
     run = desk_at(new_site().add(pod=PINNED, pdb={"minAvailable": 1}).start())
 
     assert "hangs hangs its PDB blocks it; its replacement fits on no other node" in run("explain node n1")
-    monkeypatch.setattr("bayplan.explain.live_drains._MOST_NODES_LISTED", 1)
+    monkeypatch.setattr("bayplan.explain.live_inputs._MOST_NODES_LISTED", 1)
     assert "1 replaced first, if the replacements find room" in run("explain node n1")
 
 
