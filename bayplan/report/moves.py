@@ -57,8 +57,10 @@ def list_moves(history: MoveHistory, balance: Balance, *, start: float, most: in
 
     notes = []
     if len(chosen) < len(on_record):
-        notes.append(f"These are {len(chosen)} of the {len(on_record):,} moves on record.")
-    # Observed moves are counted by their cause, so their total cannot be compared with the number of records.
+        counted = "proposals" if balance.observed else "moves"
+        notes.append(f"These are {len(chosen)} of the {len(on_record):,} {counted} on record.")
+    if balance.observed and total < len(on_record):
+        notes.append(f"They count as {format_count(total, 'move')}, since later proposals repeat an unsolved problem.")
     if not balance.observed and total > len(on_record):
         notes.append(f"The EvictionRecords of {format_count(total - len(on_record), 'other move')} have expired.")
     return [_describe(record, misses_now=history.misses_now(record)) for record in chosen], notes

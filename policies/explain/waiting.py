@@ -36,7 +36,8 @@ from policies.values.formatting import format_duration, shorten
 from policies.values.pods import Pod
 from policies.values.status import STALE, State
 
-POLICY_ARRIVES_WITHIN: Final = 120.0  # seconds; a kubelet syncs a mounted ConfigMap every 60 to 90 s
+_KUBELET_SYNCS_WITHIN: Final = 90.0  # seconds; it syncs a mounted ConfigMap every 60 to 90 s
+POLICY_ARRIVES_WITHIN: Final = 120.0  # seconds; after that, a policy is overdue
 MOST_SUBJECTS: Final = 50  # nodes that get a line in the list for a cluster, and as many pods
 _FIRST_ATTEMPT: Final = 30.0  # seconds in which it is normal that the scheduler has not tried a new pod
 _NEXT_POD_REASON: Final = re.compile(r"; (?=\S+/\S+: )")
@@ -114,7 +115,7 @@ def _next_for_policy(situation: Situation) -> NextStep:
         return NextStep(f"The policy was changed {age} ago, but the descheduler still uses another one. {ASK_DOCTOR}")
     if changed_at is None or reported.interval is None:
         return NextStep("A new policy is on its way. That takes up to 2 min, or until a CronJob's next run.")
-    seconds = max(0.0, changed_at + POLICY_ARRIVES_WITHIN - situation.now) + reported.interval
+    seconds = max(0.0, changed_at + _KUBELET_SYNCS_WITHIN - situation.now) + reported.interval
     latest = format_duration(math.ceil(seconds / MINUTE) * MINUTE)
     return NextStep(f"A new policy is on its way to the descheduler. It should take effect within {latest}.", seconds)
 

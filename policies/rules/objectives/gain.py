@@ -19,6 +19,7 @@ from policies.eviction.verdict.intents import NO_SUITABLE_NODE
 from policies.eviction.verdict.judging import judge
 from policies.rules.objectives.backoff import check_attempts
 from policies.values.evictions import Candidate, Refusal, Victim
+from policies.values.formatting import format_share
 from policies.values.resources import CPU
 from policies.values.signals import Floats
 
@@ -55,9 +56,10 @@ class CureGain(OverloadGain):
             return None
         net = self.at_most([candidate], forecast)[0]
         price = self.price(candidate, forecast)
+        share = format_share(max(0.0, net + price) / price if price else 0.0)
         message = (
-            f"by the last day's load of {candidate.node}, the move gains {max(0.0, net + price):.3f}, "
-            f"but after that day's moves it must gain {price:.3f}"
+            f"the move would help too little: by the last day's load of {candidate.node}, "
+            f"it has {share} of the gain that a move needs after that day's moves"
         )
         return Refusal(NOT_WORTH_MOVING, message) if net <= 0 else None
 

@@ -220,6 +220,15 @@ def test_a_move_that_was_observed_twice_is_listed_once_and_not_as_done(report):
     assert re.findall(r"seen-\d+", observed) == ["seen-60"]
 
 
+def test_more_proposals_than_counted_moves_are_not_called_moves(report):
+    records = [moved(f"seen-{age}", ago=age, node=f"n{age}", state=RecordState.OBSERVED) for age in range(1, 200)]
+
+    observed = report(records=records).partition("What Bayplan would have done")[2]
+
+    assert "These are 5 of the 199 proposals on record." in observed
+    assert re.search(r"They count as \d+ moves?, since", observed)
+
+
 @pytest.mark.parametrize(
     ("records", "words"),
     [

@@ -95,13 +95,13 @@ def test_a_calm_cluster_waits_for_nothing_even_if_the_last_cycle_saw_an_overload
     assert waits(loads={"node-2": {"cpu": 0.9}}, pods=[make_pod()]) == []
 
 
-def test_a_policy_that_was_set_a_minute_ago_is_on_its_way():
+def test_a_policy_that_was_just_set_takes_the_two_minutes_that_the_manual_gives():
     observing = replace(ACTING, state="observing", observing=True, policy_hash="earlier")
 
-    policy, node = waits(reported=observing, policy_changed_at=NOW - 60)
+    policy, node = waits(reported=observing, policy_changed_at=NOW)
 
     assert policy.message == "A new policy is on its way to the descheduler. It should take effect within 2 min."
-    assert (policy.kind, policy.following.in_seconds) == ("policy", 75)
+    assert (policy.kind, policy.following.in_seconds) == ("policy", 105)
     assert node.message.endswith("What happens next depends on the new policy, which has not taken effect yet.")
 
 

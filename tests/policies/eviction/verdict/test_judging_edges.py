@@ -243,7 +243,7 @@ def test_a_move_for_load_is_weighed_only_between_known_nodes(given, expected):
     )
 
 
-@pytest.mark.parametrize(("node", "expected"), [("n2", "the move gains 0.000"), ("gone", None)])
+@pytest.mark.parametrize(("node", "expected"), [("n2", "it has 0% of the gain"), ("gone", None)])
 def test_a_cure_is_called_worthless_on_a_quiet_node_but_not_on_an_unknown_one(node, expected):
     candidate, context, standings = measured({"pod": {"node": node}})
     candidate = candidate.noting(for_services=service_keys("default/web"))
