@@ -15,7 +15,7 @@ DATA_STORE: Final = "data-store"
 def check_data_store(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The pod is the only replica of a well-known data store, such as Redis.
 
-    Bayplan goes by [the image's name](#data-stores), so a client that uses the image `postgres` counts too.
+    Bayplan looks at [the image's name](#data-stores), so a client that uses the image `postgres` counts too.
 
     What to do: If it may restart, as a cache may, annotate it with `bayplan.dev/move-for-load: "true"`.
 
