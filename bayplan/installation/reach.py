@@ -20,7 +20,7 @@ STILL_OBSERVING: Final = (
 )
 FROM_OVERLAY: Final = error(
     "this installation was made from the overlays of Bayplan 0.3.0",
-    "render the chart, and apply it in their place: see CHANGELOG.md#from-the-kustomize-overlays",
+    "render the chart, and apply it in their place: see #from-the-kustomize-overlays in the changelog",
 )
 _ANY_PREFIX: Final = ":.*bayplan-"  # only the overlays' admission policies allow for renamed accounts
 
