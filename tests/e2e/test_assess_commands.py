@@ -127,8 +127,8 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
         checkout.run("bayplan policy check --live")
         assert "through the API server" not in checkout.run(f"bayplan explain node {CPU_HOT}")
 
-    enforcing = screen.splitlines()[-1]
-    assert "Bayplan only observes." in checkout.run(enforcing), "pasted unchanged, it must not enforce"
+    enforcing = screen.splitlines()[-1].lstrip(" #")  # a comment, so that a paste of all steps leaves it out
+    assert "Bayplan only observes." in checkout.run(enforcing), "without an edit of the file, it must not enforce"
     suggested = re.search(r"such as `(enforce: \[.+\])`", screen)[1]
     namespaces = yaml.safe_load(suggested)["enforce"]
     assert SHOP in namespaces
