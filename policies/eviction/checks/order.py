@@ -21,6 +21,7 @@ from policies.eviction.checks import (
     evicts_first,
     failed_starts,
     history,
+    idle_data,
     limits,
     max_in_flight,
     node_traffic,
@@ -285,8 +286,8 @@ SAFETY_CHECKS: Final[tuple[SafetyCheck, ...]] = (
         remedy="narrow `scope.excludeNodes`",
     ),
     SafetyCheck(
-        storage.IDLE_DATA,
-        storage.check_idle_data,
+        idle_data.IDLE_DATA,
+        idle_data.check_idle_data,
         duration=RefusalDuration.OPEN_ENDED,
         traits=_NO_CLEAN_UP | _AT_START,
         protects="nodes with data that an autoscaler could remove",
