@@ -153,12 +153,16 @@ def _without_surplus(state: ReplicaSetState) -> ReplicaSetState | None:
 
 
 def _why_newer_goes_first(state: ReplicaSetState, new: Pod | None, record: EvictionRecord | None) -> str | None:
-    """Name a pod that may be the replacement, and that a drain has detached in turn. Its own replacement must stay."""
-    if record is None or record.surge is None or state.wanted == 0 or (new and _is_named(new, record)):
+    """Name a pod that may be the replacement, and that a drain has detached in turn. Its own replacement must stay.
+
+    The record may have named that second replacement, so its name rules out only the pods that are no older.
+    """
+    if record is None or record.surge is None or state.wanted == 0:
         return None
     since = record.surge.started_at // 1 - CLOCKS_APART
+    until = new.created_at if new and _is_named(new, record) else math.inf
     younger = (pod for pod in state.surging if pod.created_at > state.old.created_at)  # no two wait for each other
-    pod = next((pod for pod in younger if pod.created_at >= since), None)
+    pod = next((pod for pod in younger if since <= pod.created_at < until), None)
     return None if pod is None else f"the newer pod {pod.name} is detached too, and must leave or be re-attached first"
 
 

@@ -58,6 +58,8 @@ CASES = {
     "no record, and a veto": ({"record": None, "members": (SIBLING, vetoed(NEW)), "now": LATE}, "EVICT_OLD new"),
     "an unreadable ReplicaSet": ({"wanted": None}, "EVICT_NEW new"),
     "the replacement is detached": ({"members": (SIBLING, NEXT), "surging": (NEW,)}, "WAIT"),
+    "the replacement's replacement is named": ({"surging": (replace(NEW, uid="first", created_at=BEGAN - 1),)}, "WAIT"),
+    "a pod newer than the replacement is detached": ({"surging": (NEXT,)}, "EVICT_NEW new"),
     "a wave": ({"surging": (replace(SIBLING, detached=MARKS),)}, "EVICT_NEW new"),
     "a rollout is short": ({"size": 3, "least": 3, "ready": 2}, "WAIT"),
     "a rollout is short, overdue": ({"size": 3, "least": 3, "ready": 2, "now": DEADLINE}, "EVICT_NEW new"),
