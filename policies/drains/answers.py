@@ -251,6 +251,8 @@ def _answer_despite_hold(
         return Answer(PassCause.OBSERVING.value, eligibility.why_observed(pod.namespace))
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
         return Answer(answer_reasons.NOT_HELD, why)
+    if hold.workload and (workload := context.cluster.workloads.get(hold.workload)) and workload.wanted == 0:
+        return Answer(answer_reasons.NOT_HELD, f"{workload.ref} is scaled to zero")
     if _stands_in_for_pdb(pod, hold, context):
         return None
     return None if callers.is_known_to_wait(request, hold, surroundings, context.policy.drains) else _UNKNOWN_CALLER

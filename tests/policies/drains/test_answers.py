@@ -127,6 +127,10 @@ PASSED = {
     "turned unready": (surging() | NEVER | {"pod": MARKS | {"ready": False}}, "not-held: the pod is not Ready"),
     "left the scope": (surging() | EXCLUDED, "not-held"),
     "let through by the leader": (surging(phase=HoldPhase.PASSING, message="crashed"), "not-held: crashed"),
+    "scaled to zero during an undo": (
+        surging(phase=HoldPhase.GIVING_BACK) | {"workload": {"wanted": 0}},
+        "not-held: Deployment default/web is scaled to zero",
+    ),
     "deadline": ({"hold": {"age": 90}}, "deadline"),
     "deadline during an undo": (surging(age=90, phase=HoldPhase.GIVING_BACK), "deadline"),
     "second caller gets the short deadline": ({"hold": PATIENT | {"caller": "other"}}, "deadline"),
