@@ -1,5 +1,7 @@
 """The audit of held drains: each rule both respected and violated."""
 
+from datetime import UTC, datetime
+
 import pytest
 
 from controlplane.findings import Violation
@@ -36,6 +38,13 @@ def beside_unfit_pod(*, evicted):
     return (script.delete("db-0") if evicted else script).wait(5)
 
 
+def in_a_move_until(deadline):
+    """The single replica moves for a rule, its replacement is not Ready, and a drain begins at 100 s."""
+    marks = {"annotations": {"bayplan.dev/move-deadline": datetime.fromtimestamp(deadline, UTC).isoformat()}}
+    script = Script().detach("a", mark="rule").edit("Pod", "a", metadata=marks).start("new", ready=False)
+    return script.edit("Pod", "new", status={"phase": "Running"}).hold("a").note("a", cause="cannot-surge")
+
+
 def kinds(script):
     return [one.kind for one in script.audit_holds().findings]
 
@@ -49,6 +58,7 @@ IN_ORDER = {
     "as other replicas served": lambda: Script("ab").hold("a").note("a", cause="not-needed").ask("a"),
     "as no pod could be created": lambda: full_quota().hold("a").note("a", cause="cannot-surge").ask("a"),
     "as their hold could not be written": lambda: Script().retry("a", 20).ask("a"),
+    "as an earlier second copy was never Ready": lambda: in_a_move_until(100).ask("a"),
     "as their drainer is not known to wait": lambda: cordoned().ask("a"),
 }
 TOO_EARLY = {
@@ -59,6 +69,8 @@ TOO_EARLY = {
     "an earlier drain was stopped": lambda: Script().hold("a").note("a", phase="Cancelled").wait(100).ask("a"),
     "unready replacement": lambda: surging().ask("a"),
     "short deadline for kubectl": lambda: surging().retry("a", 45).ask("a"),
+    "kured joins, before the short deadline": lambda: surging().retry("a", 40).ask("a", is_named=True),
+    "the second copy still has time": lambda: in_a_move_until(101).ask("a"),
     "one replacement for two": lambda: both_surging().ask("a").ask("b"),
     "only replica called needless": lambda: Script().hold("a").note("a", cause="not-needed").ask("a"),
     "obstacle made up": lambda: Script("ab").hold("a").note("a", cause="cannot-surge").ask("a"),
@@ -76,6 +88,25 @@ def test_pod_may_leave(how):
 @pytest.mark.parametrize("how", TOO_EARLY)
 def test_pod_must_not_leave(how):
     assert kinds(TOO_EARLY[how]()) == [Violation.LET_THROUGH]
+
+
+def test_second_drainer_gets_the_short_deadline():
+    assert kinds(surging().retry("a", 45).ask("a", is_named=True)) == []
+
+
+FINISHED = {
+    "replaced, beside an unready sibling": (lambda: both_surging().probe("b", ready=False).evict("a"), False),
+    "one replacement for two": (lambda: both_surging().evict("a").evict("b"), True),
+    "unready replacement": (lambda: surging().evict("a"), True),
+    "no drain asked": (lambda: Script("ab").detach("a").start("a2").probe("b", ready=False).evict("a"), True),
+}
+
+
+@pytest.mark.parametrize("how", FINISHED)
+def test_bayplan_may_evict_a_drained_pod_that_has_its_own_replacement(how):
+    script, gap = FINISHED[how]
+
+    assert any(one.kind is Violation.GAP for one in script().audit_moves().violations) == gap
 
 
 def test_hold_ends_at_its_deadline():

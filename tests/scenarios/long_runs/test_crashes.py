@@ -56,6 +56,11 @@ RARE = {
     "the first request is not stored": 1114,
     "the drainer goes on to another node": 1122,
     "a second copy was never Ready": 1620,
+    "a move times out during a drain": 204,
+    "a move is undone while a drain surges its replacement": 336,
+    "a drained pod is replaced beside an unready sibling": 394,
+    "a workload is scaled to zero while no leader runs": 638,
+    "kured joins kubectl's drain": 1010,
 }
 
 
