@@ -150,7 +150,12 @@ def _standbys(workload: Workload, view: ClusterIndex) -> Sequence[EvictionRecord
     """Return the surges of a single replica whose replacement stood by."""
     if workload.wanted != 1:
         return ()
-    return _never_ready(workload, view, lambda record: record.surge is not None and record.surge.stood_by)
+    return _never_ready(workload, view, _stood_by)
+
+
+def _stood_by(record: EvictionRecord) -> bool:
+    """An unfinished surge proves nothing: a drain may be waiting for its replacement."""
+    return record.surge is not None and record.surge.stood_by and not record.surging
 
 
 def _long_waits(workload: Workload, view: ClusterIndex) -> Sequence[EvictionRecord]:
