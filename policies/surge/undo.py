@@ -155,7 +155,7 @@ def _without_surplus(state: ReplicaSetState) -> ReplicaSetState | None:
 def _why_newer_goes_first(state: ReplicaSetState, new: Pod | None, record: EvictionRecord | None) -> str | None:
     """Name a pod that may be the replacement, and that a drain has detached in turn. Its own replacement must stay.
 
-    The record may have named that second replacement, so its name rules out only the pods that are no older.
+    The record may name that second replacement by mistake, so a detached pod that is older than the named one counts.
     """
     if record is None or record.surge is None or state.wanted == 0:
         return None

@@ -99,8 +99,8 @@ class Script:
         """Judge the drainer's requests."""
         return audit_holds(self.changes, self.requests, RULES)
 
-    def audit_moves(self):
+    def audit_moves(self, **more):
         """Judge all else. The workload may move once a minute."""
         limits = dict.fromkeys((SINGLE, PLAN), (Limit("workload", 1, 60),))
-        rules = SoakRules(limits=limits, users={"leader"}, outsiders={"drain"}, held=held_pods(self.requests))
+        rules = SoakRules(limits=limits, users={"leader"}, outsiders={"drain"}, held=held_pods(self.requests), **more)
         return audit_soak(self.changes, self.calls, rules, until=self.at)

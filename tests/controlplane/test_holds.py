@@ -38,11 +38,8 @@ def beside_unfit_pod(*, evicted):
     return (script.delete("db-0") if evicted else script).wait(5)
 
 
-def in_a_move_until(deadline):
-    """The single replica moves for a rule, its replacement is not Ready, and a drain begins at 100 s."""
-    marks = {"annotations": {"bayplan.dev/move-deadline": datetime.fromtimestamp(deadline, UTC).isoformat()}}
-    script = Script().detach("a", mark="rule").edit("Pod", "a", metadata=marks).start("new", ready=False)
-    return script.edit("Pod", "new", status={"phase": "Running"}).hold("a").note("a", cause="cannot-surge")
+def detached_together():
+    return Script("ab").hold("a").hold("b").detach("a").detach("b").start("a2").start("b2", ready=False)
 
 
 def kinds(script):
@@ -58,7 +55,6 @@ IN_ORDER = {
     "as other replicas served": lambda: Script("ab").hold("a").note("a", cause="not-needed").ask("a"),
     "as no pod could be created": lambda: full_quota().hold("a").note("a", cause="cannot-surge").ask("a"),
     "as their hold could not be written": lambda: Script().retry("a", 20).ask("a"),
-    "as an earlier second copy was never Ready": lambda: in_a_move_until(100).ask("a"),
     "as their drainer is not known to wait": lambda: cordoned().ask("a"),
 }
 TOO_EARLY = {
@@ -70,7 +66,6 @@ TOO_EARLY = {
     "unready replacement": lambda: surging().ask("a"),
     "short deadline for kubectl": lambda: surging().retry("a", 45).ask("a"),
     "kured joins, before the short deadline": lambda: surging().retry("a", 40).ask("a", is_named=True),
-    "the second copy still has time": lambda: in_a_move_until(101).ask("a"),
     "one replacement for two": lambda: both_surging().ask("a").ask("b"),
     "only replica called needless": lambda: Script().hold("a").note("a", cause="not-needed").ask("a"),
     "obstacle made up": lambda: Script("ab").hold("a").note("a", cause="cannot-surge").ask("a"),
@@ -96,7 +91,8 @@ def test_second_drainer_gets_the_short_deadline():
 
 FINISHED = {
     "replaced, beside an unready sibling": (lambda: both_surging().probe("b", ready=False).evict("a"), False),
-    "one replacement for two": (lambda: both_surging().evict("a").evict("b"), True),
+    "one replacement for two": (lambda: detached_together().evict("a").evict("b"), True),
+    "the drainer has used the replacement": (lambda: detached_together().ask("a").evict("b"), True),
     "unready replacement": (lambda: surging().evict("a"), True),
     "no drain asked": (lambda: Script("ab").detach("a").start("a2").probe("b", ready=False).evict("a"), True),
 }
@@ -107,6 +103,19 @@ def test_bayplan_may_evict_a_drained_pod_that_has_its_own_replacement(how):
     script, gap = FINISHED[how]
 
     assert any(one.kind is Violation.GAP for one in script().audit_moves().violations) == gap
+
+
+@pytest.mark.parametrize(("drained_after", "late"), [(300, False), (0, True)])
+def test_rollback_may_be_late_only_by_the_time_that_it_waits_for_a_drain(drained_after, late):
+    deadline = {"bayplan.dev/move-deadline": datetime.fromtimestamp(400, UTC).isoformat()}
+    script = Script().edit("Pod", "a", metadata={"annotations": deadline}).detach("a", mark="rule").start("new")
+    script.wait(drained_after).hold("new").detach("new").wait(90).give_back("new").adopt("new").wait(
+        320 - drained_after
+    )
+
+    audit = script.give_back("a").adopt("a").audit_moves(longest_rollback=60, longest_hold=180)
+
+    assert any("a was detached for" in finding for finding in audit.findings) == late
 
 
 def test_hold_ends_at_its_deadline():

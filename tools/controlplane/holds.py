@@ -15,7 +15,6 @@ from controlplane.findings import Finding, Violation
 from controlplane.judge import count_spare, covers
 from controlplane.objects import Object
 from controlplane.observer import Key, ObjectRevision, ReplayedState, condition, is_healthy, replica_set_of
-from controlplane.surges import move_deadline
 
 HOLD_KINDS: Final = frozenset({"EvictionHold", "Node", "ResourceQuota"})  # what is needed beside the workloads
 _SILENCE: Final = 45.0  # seconds without a retry, after which a request may belong to a new drain
@@ -145,19 +144,13 @@ class HoldAudit:
             return "as no pod could be created"
         if not self._wanted(pod):
             return "as their workload was scaled to zero"
-        if status["cause"] == "cannot-surge" and self._wanted(pod) == 1 and self._had_unready_copy(pod, at):
+        if status["cause"] == "cannot-surge" and self._wanted(pod) == 1 and _owner_of(pod) in self._never_ready:
             return "as an earlier second copy was never Ready"
         if status["cause"] == "failed" and self._wanted(pod) > status["replicas"] + _MOST_ADDED:
             return "as their workload kept growing"
         unplaced = status["cause"] == "failed" and any(not one["spec"].get("nodeName") for one in self._siblings(pod))
         spared = (status["cause"] == "not-needed" or unplaced) and self._serving(pod)
         return "as other replicas served" if spared else "as no replacement fitted" if unplaced else ""
-
-    def _had_unready_copy(self, pod: Object, at: float) -> bool:
-        """Return whether a second copy ran without becoming Ready, until it went or until the pod's move timed out."""
-        running = (other for other in self._siblings(pod) if other["status"].get("phase") == "Running")
-        still_runs = any(other["metadata"]["uid"] not in self._was_ready for other in running)
-        return _owner_of(pod) in self._never_ready or (still_runs and at >= (move_deadline(pod) or math.inf))
 
     def _why_free(self, request: DrainRequest) -> str:
         """Return why a pod causes no downtime that a hold could have prevented, or nothing."""

@@ -121,7 +121,7 @@ class AuditRules:
     surge counts against the limits from its start, and may keep a pod detached for `longest_surge` seconds, of which at
     most `longest_overdue` may follow the pod's own deadline. Evicting its replacement to undo it is no further move. A
     drain has waited for the pods in `held`, by UID: they may surge for it beyond the limits, and stay detached for
-    `longest_hold` seconds more.
+    `longest_hold` seconds more. A rollback may wait that long for a drain that has detached the replacement.
     """
 
     workload: int = 1

@@ -64,7 +64,7 @@ class SurgeReplay:
     surges: list[AuditedSurge] = field(default_factory=list)
     gaps: list[Finding] = field(default_factory=list)
     _drained: list[tuple[Key, float]] = field(default_factory=list)  # when outsiders evicted Ready pods
-    _spent: set[str] = field(default_factory=set)  # replacements for which Bayplan has evicted a drained pod
+    _spent: set[str] = field(default_factory=set)  # replacements for which a detached pod has left
 
     def pod_changed(self, before: Object, change: ObjectRevision) -> None:
         """Judge a change of a pod; `state` does not have it yet."""
@@ -81,8 +81,7 @@ class SurgeReplay:
             if surge is not None:
                 surge.end, surge.ended = "evicted" if evicted else "deleted", change.at
                 surge.orphaned = all(one["kind"] != "ReplicaSet" for one in before["metadata"]["ownerReferences"])
-            if evicted and surge is not None:
-                self._check_eviction(replace(change, body=before), surge)
+                self._check_departure(replace(change, body=before), surge)
             elif evicted:
                 self._note_withdrawal(uid, workload)
             elif (
@@ -104,7 +103,7 @@ class SurgeReplay:
                     workload=workload,
                     wanted=wanted,
                     began=change.at,
-                    deadline=move_deadline(after) or change.at,
+                    deadline=_deadline(after) or change.at,
                     earlier=earlier,
                     for_drain=uid in self.held and is_marked_for_drain(after),
                 )
@@ -130,23 +129,23 @@ class SurgeReplay:
                 yield Finding(f"{name} still has {', '.join(marks)}", Violation.LEFT_BEHIND)
 
     def _time_behind_drain(self, surge: AuditedSurge) -> float:
-        """Return for how long a drain had a surge's replacement detached. The surge cannot be undone meanwhile."""
+        """Return for how long past a surge's deadline a drain had its replacement detached. The rollback must wait."""
         drains = (other for other in self.surges if other.for_drain and other.workload == surge.workload)
         newer = (other for other in drains if other.uid not in surge.earlier)
-        return max((0.0, *(min(other.ended, surge.ended) - other.began for other in newer)))
+        return max((0.0, *(min(other.ended, surge.ended) - max(other.began, surge.deadline) for other in newer)))
 
     def _note_withdrawal(self, uid: str, workload: Key) -> None:
         for surge in self.surges:
             if surge.workload == workload and not surge.end and uid not in surge.earlier:
                 surge.withdrawn |= {uid}
 
-    def _check_eviction(self, seen: ObjectRevision, surge: AuditedSurge) -> None:
-        """A move needs a whole workload. A drain would take its pod anyway, so it needs only a replacement."""
+    def _check_departure(self, seen: ObjectRevision, surge: AuditedSurge) -> None:
+        """A move needs a whole workload. A drain would take its pod anyway, so it needs only its own replacement."""
         ready = (pod["metadata"]["uid"] for pod in self.state.members(surge.workload) if is_healthy(pod))
         new = next((uid for uid in ready if uid not in surge.earlier and uid not in self._spent), None)
-        if surge.for_drain and new is not None:
+        if new is not None:
             self._spent.add(new)
-        else:
+        if surge.end == "evicted" and not (surge.for_drain and new):
             self._check_downtime(seen, "evicted", least=min(surge.wanted, self._least(surge.workload)))
 
     def _check_surplus(self, seen: ObjectRevision, workload: Key) -> None:
@@ -194,8 +193,7 @@ def is_marked_for_drain(pod: Object) -> bool:
     return mark.endswith(f"/hold-{pod['metadata']['uid']}")
 
 
-def move_deadline(pod: Object) -> float | None:
-    """Return the deadline that a detached pod is annotated with."""
+def _deadline(pod: Object) -> float | None:
     text = (pod["metadata"].get("annotations") or {}).get(_DEADLINE)
     return datetime.fromisoformat(text).timestamp() if text else None
 
