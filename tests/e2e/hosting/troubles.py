@@ -48,6 +48,7 @@ TROUBLES = {
         # Single replicas, because evenOut would spread two on one node.
         *(Workload(app, (2,), use=1.2) for app in ("search", "suggest", "ranking", "spelling")),
         Workload("api", (1, 3), use=5.4),
+        Workload("mailer", (4,)),  # an empty node would rank behind the others
     ),
     guide.DRAIN: (Workload("checkout", (3,)), Workload("catalog", (1, 2), requests=4)),
     guide.MAKE_ROOM: (
