@@ -166,11 +166,14 @@ def test_release_of_the_guide_keeps_its_objects_and_rights(release, layout):
     sets = f"{GUIDE},layout={layout},extender.clusterIP={release.plane.admin.get(KUBERNETES)['spec']['clusterIP']}0"
     old = release.install(sets)
     old.pop(("MutatingWebhookConfiguration", None, "bayplan-steering"), None)  # which was empty
+    policy = installed_policy(old).policy
+    if layout == "descheduler":  # it makes no plans, so it must not get the preset's new relief plans
+        policy = policy.model_copy(update={"plan": policy.plan.model_copy(update={"relief": False})})
 
     for new in (release.plan(sets), release.upgrade("", "--reuse-values")):
         assert {key for key in new if key[2] != "bayplan-drains-steering"} == old.keys()
         assert granted([*new.values()]) == upgraded_rights(old)
-        assert installed_policy(new).policy == installed_policy(old).policy
+        assert installed_policy(new).policy == policy
 
 
 def test_former_defaults_must_be_written_out_and_can_then_be_changed(release):
