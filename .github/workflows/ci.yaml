@@ -1,4 +1,4 @@
-# Runs .ci/run on each pull request, and builds what a release would publish.
+# Tests each pull request, and builds what a release would publish.
 name: ci
 on:
   pull_request:
@@ -13,6 +13,10 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:  # .ci/run leaves out the longest tests of the other two
+        command: [bash .ci/run, make test-long SUITE=slow, make e2e SUITE=features]
     container:  # the tests need Debian 12, and create namespaces and cgroups
       image: python:3.14-bookworm
       options: --privileged --cgroupns=host --init --shm-size=1g
@@ -25,10 +29,12 @@ jobs:
     - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae  # v5.0.5
       with:
         path: ~/.cache/bayplan
-        key: control-plane-${{ hashFiles('tools/controlplane/**/binaries/**', 'tools/controlplane/build.py') }}
+        key: control-plane-${{ strategy.job-index }}-${{ hashFiles('tools/controlplane/**/binaries/**', 'tools/controlplane/build.py') }}
     - run: git config --system safe.directory "$GITHUB_WORKSPACE"
-    - run: bash .ci/run
-      env: {E2E_WITHOUT_LIMITS: "1"}  # real nodes have never run with them (tests/nodes/conftest.py)
+    - run: $COMMAND
+      env:
+        COMMAND: ${{ matrix.command }}
+        E2E_WITHOUT_LIMITS: "1"  # real nodes have never run with them (tests/nodes/conftest.py)
 
   packaging:
     runs-on: ubuntu-24.04
