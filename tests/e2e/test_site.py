@@ -19,7 +19,7 @@ pytestmark = pytest.mark.together
 ROOT = Path(__file__).parents[2]
 SITE = ROOT / "build/site"
 PHONE = {"width": 360, "height": 800}
-TALL = {"width": 1280, "height": 2000}  # a search result is loaded only once it is in view
+DESKTOP = {"width": 1280, "height": 800}
 TOO_WIDE = """() => [document.documentElement, ...document.querySelectorAll(".table-wrapper")]
     .filter((element) => element.scrollWidth > element.clientWidth + 1).length"""
 
@@ -46,17 +46,35 @@ def page(browser, address):
         yield opened
 
 
-def first_hits(page, query):
-    """Return the first three pages that the search lists."""
-    page.set_viewport_size(TALL)
+def open_search(page, query, size=DESKTOP):
+    page.set_viewport_size(size)
     page.goto(f"search.html?q={quote(query)}")
-    expect(page.locator("pagefind-summary")).to_contain_text(re.compile("results? for"))
+    await_results(page, query)
+
+
+def type_query(page, query):
+    page.locator("pagefind-input input").fill(query)
+    await_results(page, query)
+
+
+def await_results(page, query):
+    expect(page.locator("pagefind-summary")).to_have_text(re.compile(f"results? for {re.escape(query)}$"))
+
+
+def first_hits(page):
+    """Return the first three pages that the search lists."""
     links = (result.locator(".pf-result-link").get_attribute("href") for result in page.locator(".pf-result").all()[:3])
     return [link.removeprefix(f"/{SITE.name}/").removeprefix("docs/").removesuffix(".html") for link in links]
 
 
+@pytest.mark.timeout(600)  # one search for each question
 def test_search_has_the_answer_among_its_first_three_hits(page):
-    missed = [question.query for question in QUESTIONS if not {*first_hits(page, question.query)} & {*question.pages}]
+    open_search(page, "drain")
+    missed = []
+    for question in QUESTIONS:
+        type_query(page, question.query)
+        if not {*first_hits(page)} & {*question.pages}:
+            missed.append(question.query)
 
     assert len(missed) <= len(QUESTIONS) / 4, missed
 
@@ -73,21 +91,51 @@ def test_search_has_the_answer_among_its_first_three_hits(page):
     ],
 )
 def test_search_finds_a_page_by_its_keywords(page, query, answer):
-    assert first_hits(page, query)[0] == answer
+    open_search(page, query)
+
+    assert first_hits(page)[0] == answer
 
 
 def test_search_says_when_it_finds_nothing_and_keeps_markup_as_text(page):
-    assert first_hits(page, "<zzqq>") == []
+    open_search(page, "<zzqq>")
+
+    assert first_hits(page) == []
     expect(page.locator("pagefind-summary")).to_have_text("No results for <zzqq>")
 
 
+def test_query_typed_while_the_index_loads_replaces_the_first(page):
+    page.set_viewport_size(DESKTOP)
+    index = "**/pagefind-entry.json*"
+    page.route(index, lambda: None)  # holds the request
+    with page.expect_request(index):
+        page.goto("search.html?q=drain")
+
+    page.locator("pagefind-input input").fill("kill switch")
+    expect(page).to_have_url(re.compile(r"q=kill\+switch$"))
+    page.unroute(index)
+
+    await_results(page, "kill switch")
+    assert first_hits(page)[0] == "operate/watch-and-stop"
+
+
+def test_hit_keeps_its_page_after_a_garbage_collection(page):
+    page.goto("search.html")
+    found = page.evaluate_handle(
+        "import('/site/_static/pagefind.js').then((p) => p.createInstance().search('incident'))"
+    )
+
+    page.request_gc()
+    page.request_gc()  # by now the finalizers of the first have run
+
+    assert found.evaluate("(found) => found.results[0].data()") is not None
+
+
 def test_on_a_phone_a_new_query_leads_to_a_section_and_back_to_the_results(page):
-    page.set_viewport_size(PHONE)
-    page.goto("search.html?q=drain")
+    open_search(page, "drain", PHONE)
     field = page.locator("pagefind-input input")
     expect(field).to_have_value("drain")
 
-    field.fill("failed calling webhook")
+    type_query(page, "failed calling webhook")
     section = page.locator('a[href$="troubleshoot.html#failed-calling-webhook"]')
     expect(section).to_be_visible()
     assert not page.evaluate(TOO_WIDE)
@@ -135,7 +183,7 @@ def test_button_copies_the_command_without_prompt_and_output(page):
     assert copied_by(page, page.locator(".highlight", has_text="$ bayplan status").first) == "bayplan status"
 
 
-@pytest.mark.parametrize("size", [PHONE, TALL], ids=["phone", "desktop"])
+@pytest.mark.parametrize("size", [PHONE, DESKTOP], ids=["phone", "desktop"])
 def test_button_of_the_emergency_stop_copies_only_the_pause(page, size):
     page.set_viewport_size(size)
     page.goto("docs/operate/watch-and-stop.html")

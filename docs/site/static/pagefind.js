@@ -8,7 +8,11 @@ import * as pagefind from "../pagefind/pagefind.js";
 function merge(searches) {
   const hits = searches.flatMap((search) => search.results).sort(bestFirst);
   const pages = [...Map.groupBy(hits, (hit) => hit.id).values()];
-  return pages.map((own) => ({ ...own[0], score: own.reduce((sum, hit) => sum + hit.score, 0) })).sort(bestFirst);
+  for (const own of pages) {
+    // Not a copy: Pagefind drops a hit's excerpts when its object is garbage collected.
+    own[0].score = own.reduce((sum, hit) => sum + hit.score, 0);
+  }
+  return pages.map((own) => own[0]).sort(bestFirst);
 }
 
 function bestFirst(first, second) {
@@ -25,5 +29,6 @@ export function createInstance(options) {
     return { results: merge(searches) };
   }
 
-  return { ...index, search };
+  // The manual has no filters. If the UI waited for them, it would show the first query's results for a later query.
+  return { ...index, search, filters: async () => ({}) };
 }
