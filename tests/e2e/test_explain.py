@@ -119,6 +119,7 @@ def check_page(scene, *, hot, moved):
         expect(button(search(page, "LARGE"), f"{scene.namespace}/large")).to_be_visible()
 
 
+@pytest.mark.timeout(600)  # starts a control plane and a browser of its own
 def test_explain_answers_through_the_api_server(placing, binaries, stack, monkeypatch):
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     monkeypatch.setenv("KUBECONFIG", str(placing.scene.plane.admin_kubeconfig))
