@@ -4,8 +4,8 @@ from contextlib import contextmanager
 
 from playwright.sync_api import expect
 
-_PATIENCE = 90_000  # milliseconds
-expect.set_options(timeout=_PATIENCE)
+PATIENCE = 90_000  # milliseconds
+expect.set_options(timeout=PATIENCE)
 
 
 @contextmanager
@@ -13,7 +13,7 @@ def watched_page(browser):
     """Yield a new tab. Any script error or request to another host fails the test."""
     errors, requests = [], []
     with browser.new_page() as opened:
-        opened.set_default_timeout(_PATIENCE)
+        opened.set_default_timeout(PATIENCE)
         opened.on("pageerror", lambda error: errors.append(str(error)))
         opened.on("console", lambda message: errors.append(message.text))
         opened.on("request", lambda request: requests.append(request.url))

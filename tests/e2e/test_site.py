@@ -13,6 +13,7 @@ from playwright.sync_api import expect
 
 from launching.browser import chromium
 from tests.docs.questions import QUESTIONS
+from tests.e2e.browsing import PATIENCE
 
 pytestmark = pytest.mark.together
 
@@ -43,6 +44,7 @@ def browser():
 @pytest.fixture
 def page(browser, address):
     with browser.new_page(base_url=f"{address}/") as opened:
+        opened.set_default_timeout(PATIENCE)
         yield opened
 
 
@@ -116,6 +118,13 @@ def test_query_typed_while_the_index_loads_replaces_the_first(page):
 
     await_results(page, "kill switch")
     assert first_hits(page)[0] == "operate/watch-and-stop"
+
+
+@pytest.mark.parametrize("size", [PHONE, DESKTOP], ids=["phone", "desktop"])
+def test_results_below_the_first_screen_load(page, size):
+    open_search(page, "drain", size)
+
+    expect(page.locator(".pf-result-link")).to_have_count(15)
 
 
 def test_hit_keeps_its_page_after_a_garbage_collection(page):
