@@ -89,9 +89,14 @@ def test_second_drainer_gets_the_short_deadline():
     assert kinds(surging().retry("a", 45).ask("a", is_named=True)) == []
 
 
+def detached_in_turn():
+    return Script("ab").hold("a").hold("b").detach("a").start("a2").detach("b").start("b2", ready=False)
+
+
 FINISHED = {
     "replaced, beside an unready sibling": (lambda: both_surging().probe("b", ready=False).evict("a"), False),
     "one replacement for two": (lambda: detached_together().evict("a").evict("b"), True),
+    "one replacement for two, in turn": (lambda: detached_in_turn().evict("b").evict("a"), True),
     "the drainer has used the replacement": (lambda: detached_together().ask("a").evict("b"), True),
     "unready replacement": (lambda: surging().evict("a"), True),
     "no drain asked": (lambda: Script("ab").detach("a").start("a2").probe("b", ready=False).evict("a"), True),

@@ -141,10 +141,12 @@ class SurgeReplay:
 
     def _check_departure(self, seen: ObjectRevision, surge: AuditedSurge) -> None:
         """A move needs a whole workload. A drain would take its pod anyway, so it needs only its own replacement."""
-        ready = (pod["metadata"]["uid"] for pod in self.state.members(surge.workload) if is_healthy(pod))
+        ready = [pod["metadata"]["uid"] for pod in self.state.members(surge.workload) if is_healthy(pod)]
         new = next((uid for uid in ready if uid not in surge.earlier and uid not in self._spent), None)
         if new is not None:
             self._spent.add(new)
+        elif surge.end == "evicted":  # so Bayplan has counted on every Ready pod
+            self._spent.update(ready)
         if surge.end == "evicted" and not (surge.for_drain and new):
             self._check_downtime(seen, "evicted", least=min(surge.wanted, self._least(surge.workload)))
 
