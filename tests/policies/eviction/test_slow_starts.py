@@ -132,6 +132,20 @@ def test_a_pod_that_has_only_just_left_its_init_containers_is_not_taken_for_a_le
     assert not next_step(record, state(new=unready(630, Initialized=("True", 20)))).surge.stood_by
 
 
+@pytest.mark.parametrize(
+    ("phase", "stored", "is_leader_only"),
+    [(SurgePhase.GIVING_BACK, RecordState.INTENT, False), (SurgePhase.UNDONE, RecordState.REFUSED, True)],
+)
+def test_a_pod_is_taken_for_a_leader_only_once_its_move_has_ended(phase, stored, is_leader_only):
+    surge = Surge(phase=phase, started_at=NOW - 700, cause=Cause.NOT_READY, standby=True)
+    record = make_record("old", state=stored, surge=surge, controller=WorkloadRef("ReplicaSet", "default", "web-rs"))
+    context = state(old={"detached": None}, new=None, records=(record,)).context
+
+    why = surge_history.why_leader_only(context.cluster.workloads[record.workload], context.view)
+
+    assert (why is not None) is is_leader_only
+
+
 def test_a_replacement_that_was_ready_at_once_does_not_wait_longer_for_a_blocked_eviction():
     quick = state(new={"created_at": NOW - 700, "ready_since": NOW - 695})
     slow = state(new={"created_at": NOW - 700, "ready_since": NOW - 40})
